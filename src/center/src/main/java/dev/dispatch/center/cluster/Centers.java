@@ -104,7 +104,7 @@ public class Centers {
 
     /** The latest takeover that the present centers know. */
     public Optional<Takeover> lastTakeover() {
-        return takeovers(all()).stream().max(Comparator.comparing(Takeover::at));
+        return takeovers().stream().max(Comparator.comparing(Takeover::at));
     }
 
     /** The latest takeover as a whole, which may span several centers, unless it is older than {@code age}. */
@@ -113,6 +113,11 @@ public class Centers {
         long lossAt = present.stream().mapToLong(Center::lossAt).max().orElse(0);
         return TakeoverSummary.last(takeovers(present), lossAt)
                 .filter(last -> last.at().isAfter(clock.instant().minus(age)));
+    }
+
+    /** The latest takeovers of each present center. */
+    public List<Takeover> takeovers() {
+        return takeovers(all());
     }
 
     private static List<Takeover> takeovers(List<Center> centers) {

@@ -1,17 +1,18 @@
 package dev.dispatch.center.history;
 
-import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.map.IMap;
 import dev.dispatch.center.cluster.BackgroundQuery;
 import dev.dispatch.center.cluster.CenterReport;
 import dev.dispatch.center.cluster.LocalCenter;
 import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.registry.Rosters;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,13 +22,14 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * The last 15 minutes of every center, the same on every center. Read in the background, once per window and only on demand. Each center has
- * one sample per window, and updates the sample from its own reports.
+ * The last 15 minutes of every center, the same on every center. Read in the background, and only on demand. Each center has one sample per
+ * window, and updates the sample from its own reports. At the end of a window, it also writes the total of all heroes.
  */
 @Component
 @DependsOn("centers") // after a city is claimed, there is a data member to hold the map
 public class History {
     static final String MAP = "history";
+    static final String TOTALS_MAP = "history-totals";
 
     /** By then all centers should have written their sample of a window. */
     private static final Duration WRITTEN_AFTER = Duration.ofMillis(1_500);
@@ -38,10 +40,14 @@ public class History {
     /** One entry for each city and window. */
     private final IMap<String, Sample> samples;
 
+    /** The number of all heroes by window. A map of its own, because older centers would draw a sample as another city. */
+    private final IMap<Long, Long> totals;
+
+    private final HeroCounter counter;
     private final LocalCenter center;
     private final InstantSource clock;
     private final BackgroundQuery<Timeline> query;
-    private volatile Timeline cached = new Timeline(0, new TreeMap<>());
+    private volatile Timeline cached = new Timeline(0, new TreeMap<>(), Map.of());
 
     /** The first report of the current window. */
     private @Nullable CenterReport first;
@@ -51,17 +57,24 @@ public class History {
 
     private long lateMillis;
 
-    History(HazelcastInstance hazelcast, LocalCenter center, InstantSource clock, TaskFailures failures) {
+    History(
+            HazelcastInstance hazelcast,
+            HeroCounter counter,
+            LocalCenter center,
+            InstantSource clock,
+            TaskFailures failures) {
         this.samples = hazelcast.getMap(MAP);
+        this.totals = hazelcast.getMap(TOTALS_MAP);
+        this.counter = counter;
         this.center = center;
         this.clock = clock;
         this.query = new BackgroundQuery<>("history", Duration.ofSeconds(1), failures);
     }
 
-    /** Returns the cached timeline. If it is stale, waits for a read, which times out after half a second. */
+    /** Returns the cached timeline. If it is stale or a slow center is missing, waits for a read, which times out after half a second. */
     public Timeline latest() {
         long window = Sample.windowAt(clock.millis() - WRITTEN_AFTER.toMillis()) - 1;
-        if (window == cached.window()) {
+        if (window == cached.window() && cached.isComplete()) {
             return cached;
         }
         return query.run(() -> cached = read(window), READ_TIMEOUT)
@@ -70,12 +83,16 @@ public class History {
     }
 
     private Timeline read(long window) {
+        LongPredicate isShown = each -> each <= window && each > window - Sample.WINDOWS;
         return new Timeline(
                 window,
                 samples.values().stream()
-                        .filter(sample -> sample.window() <= window && sample.window() > window - Sample.WINDOWS)
+                        .filter(sample -> isShown.test(sample.window()))
                         .sorted(Comparator.comparing(Sample::window))
-                        .collect(Collectors.groupingBy(Sample::city, TreeMap::new, Collectors.toList())));
+                        .collect(Collectors.groupingBy(Sample::city, TreeMap::new, Collectors.toList())),
+                totals.entrySet().stream()
+                        .filter(total -> isShown.test(total.getKey()))
+                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
     }
 
     @EventListener
@@ -91,6 +108,7 @@ public class History {
         if (windowOf(report) != windowOf(first)) {
             long now = report.at().toEpochMilli();
             add(sample(first, report, now - averagedSince, (double) report.heroes()));
+            countHeroes(windowOf(report) - 1);
             first = report;
             averagedSince = now;
             lateMillis = 0;
@@ -111,16 +129,26 @@ public class History {
         return Sample.windowAt(report.at().toEpochMilli());
     }
 
-    /** Adds or replaces a sample without blocking. Best effort: a failed write is not retried. */
+    /** A failover delays the count, but does not lower it. */
+    private void countHeroes(long window) {
+        var unused = counter.count(Duration.ofMillis(Sample.WINDOW_MILLIS))
+                .thenAccept(count -> addTotal(window, count.total()));
+    }
+
     void add(Sample sample) {
-        try {
-            samples.setAsync(sample.city() + " " + sample.window(), sample).whenComplete((done, failure) -> {
-                if (failure != null) {
-                    log.debug("Could not write a sample; it may be lost", failure);
-                }
-            });
-        } catch (HazelcastException | HazelcastInstanceNotActiveException e) {
-            log.debug("Could not write a sample; dropping it", e);
-        }
+        write(samples, sample.city() + " " + sample.window(), sample);
+    }
+
+    void addTotal(long window, long heroes) {
+        write(totals, window, heroes);
+    }
+
+    /** Adds or replaces an entry without blocking. Best effort: a failed write is not retried. */
+    private static <K, V> void write(IMap<K, V> map, K key, V value) {
+        Rosters.<@Nullable Void>guarded(() -> map.setAsync(key, value)).whenComplete((done, failure) -> {
+            if (failure != null) {
+                log.debug("Could not write {} of {}; it may be lost", key, map.getName(), failure);
+            }
+        });
     }
 }

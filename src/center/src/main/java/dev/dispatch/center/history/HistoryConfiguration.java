@@ -15,9 +15,11 @@ class HistoryConfiguration {
     @Bean
     MemberConfigCustomizer historyData(DispatchProperties properties) {
         return config -> {
-            config.addMapConfig(new MapConfig(History.MAP)
-                    .setBackupCount(properties.cluster().backups())
-                    .setTimeToLiveSeconds((int) (Sample.WINDOWS * Sample.WINDOW_MILLIS / 1_000)));
+            for (String map : List.of(History.MAP, History.TOTALS_MAP)) {
+                config.addMapConfig(new MapConfig(map)
+                        .setBackupCount(properties.cluster().backups())
+                        .setTimeToLiveSeconds((int) (Sample.WINDOWS * Sample.WINDOW_MILLIS / 1_000)));
+            }
             CompactType.register(config, List.of(recordType("dispatch.sample", Sample.class)));
         };
     }

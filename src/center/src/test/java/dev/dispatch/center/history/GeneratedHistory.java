@@ -1,6 +1,8 @@
 package dev.dispatch.center.history;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /** Fills a {@link History} with 15 minutes of generated samples. */
@@ -9,10 +11,12 @@ public final class GeneratedHistory {
 
     /** Adds samples up to {@code now}, with realistic variation. */
     public static void fill(History history, List<String> cities, long now, RandomGenerator random) {
+        Map<Long, Long> totals = new HashMap<>();
         for (String city : cities) {
             double heroes = 7_000;
             for (long window = Sample.windowAt(now) - Sample.WINDOWS; window < Sample.windowAt(now); window++) {
                 heroes += random.nextInt(-200, 200);
+                totals.merge(window, (long) heroes, Long::sum);
                 history.add(new Sample(
                         city,
                         window,
@@ -22,5 +26,6 @@ public final class GeneratedHistory {
                         random.nextInt(90, 150)));
             }
         }
+        totals.forEach(history::addTotal);
     }
 }

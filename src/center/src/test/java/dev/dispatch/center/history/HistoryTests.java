@@ -3,6 +3,7 @@ package dev.dispatch.center.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.cluster.CenterReport;
 import dev.dispatch.center.patrol.SharedClusterTest;
 import dev.dispatch.center.patrol.TestCenter;
@@ -44,6 +45,43 @@ class HistoryTests extends SharedClusterTest {
     }
 
     @Test
+    void totalHoldsWhenAWindowEndsBetweenACrashAndTheTakeover() {
+        gotham.heroes().enlist(300);
+        cluster.patrol(Duration.ofMillis(500));
+        sampleWindows(1);
+        cluster.awaitSafe();
+
+        // No beat follows, so the survivors still report their old shares
+        cluster.center("Capitol").crash();
+        cluster.awaitSafe();
+        long window = Sample.windowAt(cluster.now());
+        sampleWindows(1);
+        cluster.pass(WINDOW);
+
+        History history = gotham.bean(History.class);
+        await().untilAsserted(() -> assertThat(history.latest().heroes()).containsEntry(window, 300L));
+        assertThat(gotham.centers().all().stream().mapToLong(Center::heroes).sum())
+                .isLessThan(300);
+        assertThat(gotham.bean(HeroCounter.class).latest().total()).isEqualTo(300);
+    }
+
+    @Test
+    void sampleOfASlowCenterShowsBeforeTheNextWindow() {
+        History history = gotham.bean(History.class);
+        long window = Sample.windowAt(cluster.now());
+        history.addTotal(window, 40);
+        history.add(new Sample("Slow", window, Double.NaN, 1, 0, 0));
+        cluster.pass(Duration.ofMillis((window + 1) * Sample.WINDOW_MILLIS + 5_000 - cluster.now()));
+        await().untilAsserted(() -> assertThat(history.latest().samples()).containsKey("Slow"));
+
+        Sample finished = new Sample("Slow", window, 40, 10, 0, 0);
+        history.add(finished);
+
+        await().untilAsserted(
+                        () -> assertThat(history.latest().samples().get("Slow")).containsExactly(finished));
+    }
+
+    @Test
     void readsUseCacheWhenCenterDoesNotAnswer() {
         sampleWindows(3);
         History history = gotham.bean(History.class);
@@ -64,7 +102,11 @@ class HistoryTests extends SharedClusterTest {
     @Test
     void sampleHasRatesOfItsWindow() {
         History history = new History(
-                gotham.hazelcast(), gotham.centers().self(), cluster.clock(), gotham.bean(TaskFailures.class));
+                gotham.hazelcast(),
+                gotham.bean(HeroCounter.class),
+                gotham.centers().self(),
+                cluster.clock(),
+                gotham.bean(TaskFailures.class));
         long start = (Sample.windowAt(cluster.now()) + 1) * Sample.WINDOW_MILLIS;
 
         history.on(report(start, 10, 100, 0, 999));
@@ -85,7 +127,11 @@ class HistoryTests extends SharedClusterTest {
     @Test
     void ratesHoldWhenACenterJoinsReportsLateAndEnds() {
         History history = new History(
-                gotham.hazelcast(), gotham.centers().self(), cluster.clock(), gotham.bean(TaskFailures.class));
+                gotham.hazelcast(),
+                gotham.bean(HeroCounter.class),
+                gotham.centers().self(),
+                cluster.clock(),
+                gotham.bean(TaskFailures.class));
         long window = Sample.windowAt(cluster.now()) + 1;
         long start = window * Sample.WINDOW_MILLIS;
 

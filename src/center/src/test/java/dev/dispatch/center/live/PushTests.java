@@ -77,7 +77,7 @@ class PushTests {
         assertThat(hero.next()).contains("<dt>Turns</dt><dd>0</dd>");
         assertThat(centers.next()).contains("id=\"centers-title\"");
 
-        registry.enlist();
+        // The hero's first turn changes the card, but not the total
         assertThat(centers.next())
                 .startsWith("<turbo-stream action=\"replace\" method=\"morph\" target=\"center-")
                 .endsWith("</li></template></turbo-stream>")
@@ -91,6 +91,15 @@ class PushTests {
 
         workers.terminate("Row & One");
         await().until(() -> hero.received().stream().anyMatch(push -> push.contains("Terminated at")));
+    }
+
+    @Test
+    void cardsAndTheirTotalAreOneCountAndTheTableHasNoOther() throws InterruptedException {
+        registry.enlist(7);
+
+        // The first push, which does not wait for the next report of the center
+        assertThat(client.subscribe("/topic/centers").next()).contains("<strong>7</strong>", ">7 superheroes in all<");
+        assertThat(client.subscribe("/topic/heroes").next()).contains(">All superheroes</caption>");
     }
 
     @Test

@@ -277,7 +277,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         List<TestCenter> centers = centers();
         centers.forEach(center -> ReflectionTestUtils.invokeMethod(center.bean(EventFeed.class), "flush"));
         HazelcastInstance member = centers.get(0).hazelcast();
-        List.of("terminations", "history", "shutdowns")
+        List.of("terminations", "history", "history-totals", "shutdowns")
                 .forEach(map -> member.getMap(map).clear());
         centers.get(0)
                 .bean(Rosters.class)

@@ -194,7 +194,8 @@ class StartIT {
                     Map.of("PORT", "0", "DISPATCH_STORE", "sqlite", "DISPATCH_STORE_FILE", file.toString()));
             await().atMost(Duration.ofSeconds(60))
                     .until(() -> gotham.output().contains(file + " is locked by another program; retrying"));
-            await().atMost(Duration.ofSeconds(60)).until(() -> gotham.output().contains("is ready"));
+            await().atMost(Duration.ofSeconds(60)).until(() -> gotham.output().contains("but is not ready yet"));
+            assertThat(gotham.output()).doesNotContain("is ready");
             statement.execute("COMMIT");
 
             assertThat(gotham.exitStatus()).isEqualTo(1);

@@ -1,6 +1,7 @@
 package dev.dispatch.center.web.console;
 
 import dev.dispatch.center.cluster.Center;
+import dev.dispatch.center.history.HeroCount;
 import dev.dispatch.center.superhero.CountFormat;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.settings.StoreLocation;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The card of one center.
  *
+ * @param heroes the superheroes that live there; for a lost center, those that it had
  * @param share of all superheroes, in percent
  * @param up time since its process started, in whole minutes, so that cards stay equal; null for a lost center
  * @param backups whether its superheroes have all their backups
@@ -24,14 +26,20 @@ import org.jspecify.annotations.Nullable;
  * @param stored whether superheroes outlive the last center
  */
 record CenterCard(
-        Center center, long share, @Nullable Duration up, String backups, List<String> heirs, boolean stored) {
+        Center center,
+        long heroes,
+        long share,
+        @Nullable Duration up,
+        String backups,
+        List<String> heirs,
+        boolean stored) {
     /** The cards of all present, joining and lost centers. */
-    static List<CenterCard> all(Sections from) {
+    static List<CenterCard> all(Sections from, HeroCount count) {
         List<Center> present = from.centers().all();
         Set<UUID> unsafe = from.backups().unsafe();
         boolean stored = StoreLocation.of(from.properties()).isPresent();
         Instant now = from.clusterClock().instant();
-        long heroes = present.stream().mapToLong(Center::heroes).sum();
+        long total = count.total();
         long holders = present.stream()
                 .filter(center -> center.state() != Instance.State.DRAINED)
                 .count();
@@ -39,9 +47,11 @@ record CenterCard(
                 .flatMap(List::stream)
                 .map(center -> {
                     boolean lost = center.state() == Instance.State.LOST;
+                    long heroes = count.byCenter().getOrDefault(center.id(), lost ? center.heroes() : 0L);
                     return new CenterCard(
                             center,
-                            lost || heroes == 0 ? 0 : Math.round(100.0 * center.heroes() / heroes),
+                            heroes,
+                            lost || total == 0 ? 0 : Math.round(100.0 * heroes / total),
                             lost
                                     ? null
                                     : Duration.between(center.startedAt(), now).truncatedTo(ChronoUnit.MINUTES),
@@ -106,19 +116,19 @@ record CenterCard(
 
     /** What a shutdown or a drain would do. An estimate: partitions are spread evenly. */
     public String consequence() {
-        String heroes = CountFormat.superheroes(center.heroes());
+        String counted = CountFormat.superheroes(heroes);
         if (center.state() == Instance.State.DRAINED) {
             return "This center is drained. It holds no superheroes.";
         }
         if (heirs.isEmpty()) {
             return "This is the last center. Its %s will %s."
-                    .formatted(heroes, stored ? "continue when a center starts again" : "be lost");
+                    .formatted(counted, stored ? "continue when a center starts again" : "be lost");
         }
-        String share = heirs.size() == 1 || center.heroes() <= heirs.size()
+        String share = heirs.size() == 1 || heroes <= heirs.size()
                 ? ""
-                : " (about %s each)".formatted(CountFormat.number(Math.round((double) center.heroes() / heirs.size())));
+                : " (about %s each)".formatted(CountFormat.number(Math.round((double) heroes / heirs.size())));
         return "Its %s will move to %s%s and keep %s state."
-                .formatted(heroes, TakeoverBanner.list(heirs), share, center.heroes() == 1 ? "its" : "their");
+                .formatted(counted, TakeoverBanner.list(heirs), share, heroes == 1 ? "its" : "their");
     }
 
     /** The HTML {@code pattern} that matches the city. */

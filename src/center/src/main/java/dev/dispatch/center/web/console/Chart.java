@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.LongStream;
 
 /**
  * A line chart of one metric over time, drawn in {@link #WIDTH} by {@link #HEIGHT} units.
@@ -24,8 +25,9 @@ record Chart(String id, String title, TimeAxis axis, String top, String summary,
     private static final List<String> DASHES =
             List.of("none", "6 2", "2 2", "8 2 2 2", "4 4", "10 3", "1 3", "6 2 2 2 2 2");
 
+    private static final Metric HEROES = new Metric("heroes", "Heroes", "", 0, Sample::heroes, Double::sum);
     private static final List<Metric> METRICS = List.of(
-            new Metric("heroes", "Heroes", "", 0, Sample::heroes, Double::sum),
+            HEROES,
             new Metric("turns", "Turns per second", "", 1, Sample::turnsPerSecond, Double::sum),
             new Metric("falls", "Falls per minute", "", 1, sample -> sample.fallsPerSecond() * 60, Double::sum),
             new Metric("lateness", "Maximum lateness", " ms", 0, Sample::lateMillis, Double::max));
@@ -65,7 +67,7 @@ record Chart(String id, String title, TimeAxis axis, String top, String summary,
         if (several) {
             List<Sample> all =
                     timeline.samples().values().stream().flatMap(List::stream).toList();
-            values.put("All centers", values(metric, axis, all));
+            values.put("All centers", metric.equals(HEROES) ? allHeroes(axis, timeline) : values(metric, axis, all));
         }
         timeline.samples().forEach((city, samples) -> values.put(city, values(metric, axis, samples)));
         double top = roundUp(values.values().stream()
@@ -90,6 +92,14 @@ record Chart(String id, String title, TimeAxis axis, String top, String summary,
                 metric.format(top),
                 metric.title + " over the last " + axis.length() + ", " + latest,
                 lines);
+    }
+
+    /** Not the sum of the centers' samples, which misses the heroes that are moving. */
+    private static double[] allHeroes(TimeAxis axis, Timeline timeline) {
+        return LongStream.range(axis.firstWindow(), axis.firstWindow() + axis.windows())
+                .mapToObj(timeline.heroes()::get)
+                .mapToDouble(heroes -> heroes == null ? Double.NaN : heroes.doubleValue())
+                .toArray();
     }
 
     /** The value of each window; NaN where there is no sample. */

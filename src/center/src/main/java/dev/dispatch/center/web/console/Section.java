@@ -1,8 +1,11 @@
 package dev.dispatch.center.web.console;
 
 import dev.dispatch.center.feed.FeedEvent;
+import dev.dispatch.center.history.HeroCount;
+import dev.dispatch.center.superhero.CountFormat;
 import dev.dispatch.center.web.EventTypes;
 import dev.dispatch.center.web.HeroView;
+import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.roster.WorkerName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -30,23 +33,7 @@ public record Section(
 
     /** The sections of the page of the cluster that look the same in every view. */
     static final List<Section> COMMON = List.of(
-            new Section(
-                    "centers",
-                    "",
-                    false,
-                    from -> Map.of(
-                            "centers",
-                            CenterCard.all(from),
-                            "undone",
-                            from.terminations().recentlyUndone(),
-                            "unsaved",
-                            from.store().failure() != null,
-                            "alone",
-                            Objects.requireNonNullElse(from.alone().warning(), ""),
-                            "shortage",
-                            from.centers().instances().gate().hasEnoughInstances()
-                                    ? ""
-                                    : from.centers().instances().gate().shortage())),
+            new Section("centers", "", false, Section::centers),
             new Section("takeover", "", false, from -> {
                 var latest = from.centers().takeoverSummary(TAKEOVER_SHOWN);
                 return Map.of("takeover", latest.map(TakeoverBanner::of).orElse(TakeoverBanner.EMPTY));
@@ -55,7 +42,23 @@ public record Section(
                     "charts",
                     "",
                     false,
-                    from -> Map.of("charts", Chart.all(from.history().latest()))));
+                    from -> Map.of(
+                            "charts",
+                            Chart.all(
+                                    from.history().latest().with(from.centers().takeovers())))));
+
+    /** Only this section shows the total, so that it is always the sum of the cards. Other sections are pushed at other moments. */
+    private static Map<String, Object> centers(Sections from) {
+        HeroCount count = from.counter().latest();
+        Gate gate = from.centers().instances().gate();
+        return Map.of(
+                "centers", CenterCard.all(from, count),
+                "total", CountFormat.superheroes(count.total()),
+                "undone", from.terminations().recentlyUndone(),
+                "unsaved", from.store().failure() != null,
+                "alone", Objects.requireNonNullElse(from.alone().warning(), ""),
+                "shortage", gate.hasEnoughInstances() ? "" : gate.shortage());
+    }
 
     /** The latest events of some types; of all types if the set is empty. */
     static Section events(Set<FeedEvent.Type> types) {

@@ -3,6 +3,7 @@ package dev.dispatch.center.web.console;
 import dev.dispatch.center.cluster.BackupSafety;
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.feed.EventFeed;
+import dev.dispatch.center.history.HeroCounter;
 import dev.dispatch.center.history.History;
 import dev.dispatch.center.registry.HeroRegistry;
 import dev.dispatch.center.registry.PlannedTerminations;
@@ -22,6 +23,7 @@ public record Sections(
         Centers centers,
         BackupSafety backups,
         AloneCheck alone,
+        HeroCounter counter,
         History history,
         HeroRegistry registry,
         PlannedTerminations terminations,

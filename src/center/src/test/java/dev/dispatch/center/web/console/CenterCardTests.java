@@ -19,7 +19,7 @@ class CenterCardTests {
     void uptimeHasAtMostTwoUnits() {
         assertThat(List.of(59L, 60L, 3_599L, 7_500L, 90_000L))
                 .extracting(seconds -> new CenterCard(
-                                center("Gotham", 1, 0), 100, Duration.ofSeconds(seconds), "None", List.of(), true)
+                                center("Gotham", 1, 0), 1, 100, Duration.ofSeconds(seconds), "None", List.of(), true)
                         .uptime())
                 .containsExactly("< 1 min", "1 min", "59 min", "2 h 5 min", "1 d 1 h");
     }
@@ -57,13 +57,13 @@ class CenterCardTests {
                     """)
     void shutdownMovesHeroesToTheOtherCenters(long heroes, String heirs, boolean stored, String consequence) {
         List<String> cities = heirs == null ? List.of() : List.of(heirs.split(","));
-        assertThat(new CenterCard(center("Gotham", heroes, 0), 100, Duration.ZERO, "None", cities, stored)
+        assertThat(new CenterCard(center("Gotham", 0, 0), heroes, 100, Duration.ZERO, "None", cities, stored)
                         .consequence())
                 .isEqualTo(consequence);
     }
 
     private static CenterCard card(Center center) {
-        return new CenterCard(center, 100, Duration.ZERO, "None", List.of(), true);
+        return new CenterCard(center, 1, 100, Duration.ZERO, "None", List.of(), true);
     }
 
     private static Center center(String city, long heroes, double cores) {

@@ -2,9 +2,13 @@ package dev.dispatch.center.web.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.center.cluster.Takeover;
 import dev.dispatch.center.history.Sample;
 import dev.dispatch.center.history.Timeline;
+import dev.dispatch.grid.roster.Placement;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -19,7 +23,7 @@ class ChartTests {
         samples.put("Gotham", List.of(new Sample("Gotham", 1_000, 20, 5, 0.5, 100)));
         samples.put("Metropolis", List.of(new Sample("Metropolis", 1_000, 30, 7, 0.25, 400)));
 
-        List<Chart> charts = Chart.all(new Timeline(1_000, samples));
+        List<Chart> charts = Chart.all(new Timeline(1_000, samples, Map.of(1_000L, 50L)));
 
         assertThat(charts).extracting(chart -> chart.lines().get(0).now()).containsExactly("50", "12", "45", "400 ms");
         assertThat(charts.get(0).lines())
@@ -43,7 +47,8 @@ class ChartTests {
         samples.put("Gotham", List.of(new Sample("Gotham", 1_000, 20, 5, 0, 0)));
         samples.put("Metropolis", List.of(new Sample("Metropolis", oldest, 20, 5, 0, 0)));
 
-        Chart heroes = Chart.all(new Timeline(1_000, samples)).get(0);
+        Chart heroes = Chart.all(new Timeline(1_000, samples, Map.of(oldest, 20L, 1_000L, 20L)))
+                .get(0);
 
         assertThat(heroes.lines()).extracting(Chart.Line::path).containsExactly("M0 0h0M360 0h0", "M360 0h0", "M0 0h0");
         assertThat(heroes.axis().length()).isEqualTo(length);
@@ -58,26 +63,41 @@ class ChartTests {
                 "Metropolis",
                 List.of(new Sample("Metropolis", 920, 20, 5, 0, 0), new Sample("Metropolis", 921, 20, 5, 0, 0)));
 
-        Chart heroes = Chart.all(new Timeline(1_000, samples)).get(0);
+        Chart heroes = Chart.all(new Timeline(1_000, samples, Map.of())).get(0);
 
         assertThat(heroes.lines().get(2).now()).isEqualTo("–");
         assertThat(heroes.lines().get(2).path()).startsWith("M");
     }
 
     @Test
-    void centerThatEndsWithinAWindowAddsItsTurnsButNoHeroes() {
+    void centerThatEndsWithinAWindowAddsItsTurnsAndLosesNoHeroes() {
         SortedMap<String, List<Sample>> samples = new TreeMap<>();
         samples.put("Gotham", List.of(new Sample("Gotham", 1_000, 48, 8, 0, 0)));
         samples.put("Metropolis", List.of(new Sample("Metropolis", 1_000, Double.NaN, 4, 0, 0)));
 
-        List<Chart> charts = Chart.all(new Timeline(1_000, samples));
+        List<Chart> charts = Chart.all(new Timeline(1_000, samples, Map.of(1_000L, 96L)));
 
-        assertThat(charts).extracting(chart -> chart.lines().get(0).now()).startsWith("48", "12");
+        assertThat(charts).extracting(chart -> chart.lines().get(0).now()).startsWith("96", "12");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1001, '2,500 ms'", "1000, '2,500 ms'", "999, 90 ms"})
+    void latenessOfATakeoverShowsBeforeItsWindowEnds(long window, String lateness) {
+        SortedMap<String, List<Sample>> samples = new TreeMap<>();
+        samples.put("Gotham", List.of(new Sample("Gotham", 1_000, 48, 8, 0, 90)));
+        Instant at = Instant.ofEpochMilli(window * Sample.WINDOW_MILLIS);
+        Takeover takeover = new Takeover(at, "Capitol", "Gotham", 24, 2_500, Placement.Reason.CRASH);
+
+        List<Chart> charts = Chart.all(new Timeline(1_000, samples, Map.of()).with(List.of(takeover)));
+
+        assertThat(charts)
+                .extracting(chart -> chart.lines().get(0).now())
+                .containsExactly("48", "8.0", "0.0", lateness);
     }
 
     @Test
     void chartsWithoutSamplesHaveNoLines() {
-        List<Chart> charts = Chart.all(new Timeline(1_000, new TreeMap<>()));
+        List<Chart> charts = Chart.all(new Timeline(1_000, new TreeMap<>(), Map.of()));
 
         assertThat(charts).hasSize(4).allMatch(chart -> chart.lines().isEmpty());
         assertThat(charts.get(0).summary()).isEqualTo("Heroes over the last 30 seconds, no data yet");
