@@ -1,7 +1,9 @@
 package dev.dispatch.center.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.center.registry.PlannedTerminations;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
 import dev.dispatch.testing.Nightly;
@@ -18,6 +20,7 @@ import org.openqa.selenium.Keys;
 class PageIT {
     private static final Duration NEXT_CENTER = Duration.ofSeconds(10);
     private static final Duration SHUTDOWN = Duration.ofSeconds(30);
+    private static final int UNDO_ATTEMPTS = 3;
 
     /** A frozen center is noticed after two heartbeats, a check each second, and a last call that times out; and this three times. */
     private static final Duration ITS_SILENCE_NOTICED = Duration.ofSeconds(15);
@@ -58,11 +61,7 @@ class PageIT {
             // a termination on one page is undone on another
             browser.show("/?search=clicked");
             other.show("/?search=clicked");
-            browser.find("#new-name").sendKeys("Clicked");
-            browser.click(".tools .primary");
-            other.click("#heroes tbody button");
-            browser.click("#heroes tr.ending button");
-            browser.awaitText("#message", "Termination undone.");
+            terminateAndUndo(other, browser);
             other.awaitNone("#heroes tr.ending");
             assertThat(other.shows("#heroes tbody tr")).isTrue();
             assertThat(other.consoleMessages()).isEmpty();
@@ -109,7 +108,7 @@ class PageIT {
             String portOfJoined = portOf(joined.api());
             CenterApi.awaitShares(cluster.apis(List.of(server, leaver, joined)), 300);
             browser.click("h1 a");
-            browser.awaitText("#heroes caption", "300 superheroes");
+            browser.awaitText("#total", "300 superheroes");
             browser.awaitText("#charts .legend", leaving);
             browser.awaitLive();
             String card = "#center-" + server.api().idOf(leaving);
@@ -227,6 +226,49 @@ class PageIT {
             browser.awaitNone("#message");
             assertThat(browser.run("return window.loadedOnce")).isEqualTo(true);
         }
+    }
+
+    /**
+     * Enlists a hero, terminates it on one page, and undoes that on the other. A busy machine can need more than the grace period for these
+     * steps. Only such an attempt is repeated: an undo that fails within the grace period fails the test.
+     */
+    private static void terminateAndUndo(Browser terminating, Browser undoing) {
+        for (int attempt = 1; ; attempt++) {
+            undoing.find("#new-name").sendKeys("Clicked", Keys.ENTER);
+            undoing.awaitText("#message", "Enlisted Clicked.");
+            undoing.awaitLive();
+            undoing.find("#heroes tbody tr");
+            terminating.find("#heroes tbody button");
+            long start = System.nanoTime();
+            terminating.click("#heroes tbody button");
+            undo(undoing);
+            Duration answeredAfter = Duration.ofNanos(System.nanoTime() - start);
+            if (String.valueOf(undoing.run("return document.getElementById('message')?.textContent"))
+                    .contains("Termination undone.")) {
+                return;
+            }
+            assertThat(answeredAfter).as("time until the undo failed").isGreaterThan(PlannedTerminations.GRACE);
+            assertThat(attempt)
+                    .as("attempts that took longer than the grace period")
+                    .isLessThan(UNDO_ATTEMPTS);
+            for (Browser each : List.of(terminating, undoing)) {
+                await().atMost(SHUTDOWN)
+                        .until(() -> !each.show("/?search=clicked").shows("#heroes tbody tr"));
+            }
+        }
+    }
+
+    /** Clicks Undo as soon as a push shows it, and waits until the page has an answer or the hero is gone. */
+    private static void undo(Browser browser) {
+        browser.run("""
+                document.getElementById("message").remove();
+                const timer = setInterval(() => {
+                  const button = document.querySelector("#heroes tr.ending button");
+                  if (!button) return;
+                  clearInterval(timer);
+                  button.click();
+                }, 10);""");
+        browser.find("#message, #heroes .empty, #heroes tr.gone");
     }
 
     private static void enlistCrowd(CenterApi center, int size) {
