@@ -40,6 +40,55 @@ progress() {
 # Removes the last progress from a terminal
 clear_progress() { if [ -t 1 ]; then printf '\r\033[K'; fi; }
 
+# The process group of what runs in the background, or empty
+group=
+
+# with_progress TEXT LOG COMMAND...: runs a command that ends with this script, together with all processes that it starts
+with_progress() {
+  local text=$1 log=$2 shown_at=-5 status=0
+  SECONDS=0
+  set -m
+  "${@:3}" </dev/null >"$log" 2>&1 &
+  group=$!
+  set +m
+  while kill -0 "$group" 2>/dev/null; do
+    if [ -t 1 ] || [ $((SECONDS - shown_at)) -ge 5 ]; then
+      progress "$text, $SECONDS s"
+      shown_at=$SECONDS
+    fi
+    sleep 0.3
+  done
+  clear_progress
+  wait "$group" || status=$?
+  group=
+  return "$status"
+}
+
+# Ends the command of with_progress. Waits, because processes that are ending may still write files.
+# It runs in a trap, where a bare return would pass on the status from before the trap, and so end the trap early
+stop_background() {
+  clear_progress
+  if [ -z "$group" ] || ! kill -- "-$group" 2>/dev/null; then return 0; fi
+  for _ in 1 2 3 4 5 6 7 8 9 10; do
+    if ! kill -0 -- "-$group" 2>/dev/null; then return 0; fi
+    sleep 0.1
+  done
+  kill -KILL -- "-$group" 2>/dev/null || true
+}
+
+# package TEXT LOG OPTION...: builds the module that Maven's options select, and those that it needs, without tests
+package() {
+  # The SBOM has several hashes of each library, which take half of the build without the optimizing compiler. For other code, that
+  # compiler does not pay, so its thresholds are a hundred times the defaults
+  local jit=(-XX:TieredStopAtLevel=4 -XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=60000
+    -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000)
+  with_progress "$1" "$2" env MAVEN_OPTS="${jit[*]} ${MAVEN_OPTS-}" \
+    ./mvnw -B -ntp "${@:3}" -am -Dmaven.test.skip=true package || {
+    grep '^\[ERROR\]\|^mvnw:' "$2" | head -20 >&2 || true
+    die "the build failed; see $2"
+  }
+}
+
 # Sets $java, $java_version to its major version, and $java_build, which identifies the JDK; sets HOME and LC_ALL if they are missing
 find_java() {
   # Maven's wrapper needs HOME
@@ -87,12 +136,17 @@ center_options() {
   archive=$center/archive-${archive%% *}
 }
 
+# Removes the user's settings from the environment, which could lead a sample program to a real cluster or database
+unset_settings() {
+  unset "${!DISPATCH_@}" "${!SPRING_@}" "${!SERVER_@}" "${!MANAGEMENT_@}" "${!LOGGING_@}" PORT CITY_NAME
+}
+
 # train JAVA OPTION... -jar JAR: starts a center alone, creates heroes, requests pages and shuts the center down, so that the
 # JVM learns the classes that a center loads. Prints the center's output; fails if the center does not do what it should.
 train() (
   # After a failed command, the log must still be printed
   set +e
-  unset "${!DISPATCH_@}" "${!SPRING_@}" "${!SERVER_@}" "${!MANAGEMENT_@}" "${!LOGGING_@}" PORT CITY_NAME
+  unset_settings
   local folder
   folder=$(mktemp -d)
   export DISPATCH_BIND_ADDRESS=127.0.0.1 DISPATCH_CLUSTER_PORT=5801 DISPATCH_STORE_FILE=$folder/store.db

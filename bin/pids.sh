@@ -1,4 +1,4 @@
-# Process id files, by which bin/cluster stop finds what does not answer at a port yet.
+# Process id files, by which bin/cluster stop finds what does not answer at a port yet, and bin/example finds an earlier start.
 # shellcheck shell=bash disable=SC2034  # the scripts use the variables
 
 # The ports of the centers of bin/cluster
@@ -31,10 +31,11 @@ registered() {
   done
 }
 
-# register NAME: records this process under that name. Best effort, as a center also runs from a read-only folder
+# register NAME [PID]: records that process, or this one, under that name. Best effort, as a center also runs from a read-only folder
 register() {
+  local pid=${2-$$}
   registered "$1" >/dev/null
-  { mkdir -p "$pid_files" && echo "[$(process_fact $$ started)]" >"$pid_files/$1.$$"; } 2>/dev/null || true
+  { mkdir -p "$pid_files" && echo "[$(process_fact "$pid" started)]" >"$pid_files/$1.$pid"; } 2>/dev/null || true
 }
 
 unregister() { rm -f "$pid_files/$1.$$"; }

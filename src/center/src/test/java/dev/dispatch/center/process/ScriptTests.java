@@ -24,6 +24,7 @@ class ScriptTests {
                 "bin/center",
                 "bin/cluster",
                 "bin/compose-restart",
+                "bin/example",
                 "bin/measure",
                 "bin/pictures",
                 "bin/simulate",
