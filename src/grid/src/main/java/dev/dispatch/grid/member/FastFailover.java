@@ -5,20 +5,22 @@ import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.instance.impl.NodeState;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
-import com.hazelcast.internal.nio.ConnectionListener;
-import com.hazelcast.internal.server.ServerConnection;
+import com.hazelcast.spi.properties.ClusterProperty;
 import dev.dispatch.grid.time.Loop;
 import dev.dispatch.grid.time.Watchdog;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.scheduling.support.TaskUtils;
 
 /**
- * Removes frozen and cut-off members sooner than Hazelcast 5.7 would. It runs only with a member list, where no instance acts until its side
- * has a new view. It shortens three waits:
+ * Watches for frozen and cut-off members, and ends the waits of Hazelcast 5.7 that follow their loss.
+ *
+ * <p>Hazelcast suspects a silent member once. A member that suspects all older ones becomes the master. Hazelcast checks this when it
+ * suspects a member, but not when a delayed member list removes the last older member that is not suspected. The member would then
+ * wait forever for its lost master, so this class repeats each suspicion.
+ *
+ * <p>With a member list, no instance acts until its side has a new view. So this class then shortens three more waits:
  *
  * <ul>
  *   <li>Hazelcast looks for silent members only once a second.
@@ -26,61 +28,37 @@ import org.springframework.scheduling.support.TaskUtils;
  *   <li>A failed migration pauses all migrations for 3 to 6 s, and with them the promotion of backups. A migration fails whenever two members
  *       are lost one after the other.
  * </ul>
- *
- * <p>It repeats each suspicion, so it also does the work of {@link SilentMemberCheck}. It checks less often while nothing
- * points to a failure.
  */
-final class FastFailover implements ConnectionListener<ServerConnection> {
+final class FastFailover {
 
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
-    private static final Duration MAX_CALM_INTERVAL = Duration.ofSeconds(1);
-
-    /** How long the checks stay frequent after a sign of a failure. */
-    private static final Duration ALERT = Duration.ofSeconds(10);
-
-    /** A check that is later than this shows a freeze of this process, after which all members seem silent. */
-    private static final Duration MAX_DELAY = MemberConfig.HEARTBEAT_INTERVAL.minus(INTERVAL);
+    /** A longer gap between two checks shows a freeze of this process, after which all members seem silent. */
+    private static final Duration MAX_GAP = MemberConfig.HEARTBEAT_INTERVAL;
 
     /** The time in which heartbeats arrive again after such a freeze. */
     private static final Duration RECOVERY = MemberConfig.HEARTBEAT_INTERVAL.multipliedBy(2);
 
     private final Node node;
     private final Duration timeout;
+    private final boolean hasMemberList;
 
     // Hazelcast's scheduler would wake several threads for each check
     private final Loop loop =
             new Loop("fast-failover", this::step, INTERVAL.toMillis(), TaskUtils.LOG_AND_SUPPRESS_ERROR_HANDLER);
 
-    private Watchdog watchdog = Watchdog.start(System.nanoTime(), MAX_DELAY);
-    private Duration pause = INTERVAL;
-    private volatile long alertedAt = System.nanoTime();
+    private Watchdog watchdog = Watchdog.start(System.nanoTime(), MAX_GAP);
 
     FastFailover(Node node) {
         this.node = node;
-        this.timeout = SilentMemberCheck.timeout(node);
+        this.timeout = Duration.ofMillis(node.getProperties().getMillis(ClusterProperty.MAX_NO_HEARTBEAT_SECONDS));
+        this.hasMemberList = MemberReset.isEnabled(node.getConfig());
     }
 
     /** Checks until the member has shut down. */
     void start() {
-        node.getServer().addConnectionListener(this);
+
         loop.start();
-    }
-
-    @Override
-    public void connectionAdded(ServerConnection connection) {}
-
-    @Override
-    public void connectionRemoved(ServerConnection connection) {
-        boolean wasCalm = isCalm();
-        alertedAt = System.nanoTime();
-        if (wasCalm) {
-            loop.wake();
-        }
-    }
-
-    private boolean isCalm() {
-        return System.nanoTime() - alertedAt > ALERT.toNanos();
     }
 
     private long step() {
@@ -89,20 +67,16 @@ final class FastFailover implements ConnectionListener<ServerConnection> {
         } else if (node.getClusterService().isJoined()) {
             check(node.getClusterService());
         }
-        return pause.toMillis();
+        return INTERVAL.toMillis();
     }
 
     private void check(ClusterServiceImpl cluster) {
-        if (!SilentMemberCheck.silentFor(timeout.dividedBy(2), node).isEmpty()
-                || !node.partitionService.areMigrationTasksAllowed()) {
-            alertedAt = System.nanoTime();
-        }
-        pause = isCalm() ? Collections.min(List.of(MAX_CALM_INTERVAL, timeout.dividedBy(5))) : INTERVAL;
-        Set<Member> silent = isCalm() ? Set.of() : SilentMemberCheck.silentFor(timeout, node);
+        // Without a member list, the first suspicion is left to Hazelcast
+        List<Member> silent = silentFor(hasMemberList ? timeout : timeout.multipliedBy(2), cluster);
         if (!wasJustFrozen()) { // in this order, as the process can freeze at any line
-            silent.forEach(member -> cluster.suspectMember(member, "it is silent", true));
+            silent.forEach(member -> cluster.suspectMember(member, "it is silent", hasMemberList));
         }
-        if (cluster.isMaster()) {
+        if (hasMemberList && cluster.isMaster()) {
             // A master keeps a suspect only while it claims the mastership
             List<Member> suspects =
                     cluster.getMembers().stream().filter(this::isSuspected).toList();
@@ -114,9 +88,17 @@ final class FastFailover implements ConnectionListener<ServerConnection> {
         }
     }
 
+    private static List<Member> silentFor(Duration time, ClusterServiceImpl cluster) {
+        long limit = cluster.getClusterTime() - time.toMillis();
+        return cluster.getMembers().stream()
+                .filter(member -> !member.localMember()
+                        && cluster.getClusterHeartbeatManager().getLastHeartbeatTime(member) < limit)
+                .toList();
+    }
+
     private boolean wasJustFrozen() {
         long now = System.nanoTime();
-        watchdog = watchdog.renew(now, pause.plus(MAX_DELAY));
+        watchdog = watchdog.renew(now, MAX_GAP);
         return now - watchdog.wokeAt() < RECOVERY.toNanos();
     }
 

@@ -15,17 +15,13 @@ import com.hazelcast.internal.server.ServerContext;
 import com.hazelcast.internal.server.tcp.LocalAddressRegistry;
 import com.hazelcast.internal.server.tcp.ServerSocketRegistry;
 import dev.dispatch.grid.settings.StartRefusedException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.logging.Level;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
-import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
-import org.springframework.scheduling.support.TaskUtils;
 
 /**
  * Plugs the classes of this package into a Hazelcast member while Hazelcast builds it: TLS, the joiner, failure detection and the
@@ -77,13 +73,11 @@ final class MemberNodeContext extends DefaultNodeContext {
             @Override
             public void beforeJoin() {
                 super.beforeJoin();
-                boolean hasMemberList = MemberReset.isEnabled(node.getConfig());
-                if (hasMemberList || node.getLocalMember().getAttribute(MemberConfig.KINDS) != null) { // not in centers
+                if (MemberReset.isEnabled(node.getConfig())
+                        || node.getLocalMember().getAttribute(MemberConfig.KINDS) != null) { // not in centers
                     node.partitionService.setMigrationInterceptor(new PartitionTablePublisher(node));
                 }
-                if (hasMemberList) {
-                    new FastFailover(node).start();
-                }
+                new FastFailover(node).start();
                 if (directory != null) {
                     directory.publish(node.getLocalMember().getSocketAddress());
                 }
@@ -159,20 +153,6 @@ final class MemberNodeContext extends DefaultNodeContext {
         });
         Server server = super.createServer(node, sockets, addresses);
         server.addConnectionListener(new LostConnectionListener(node));
-        if (!MemberReset.isEnabled(node.getConfig())) {
-            repeat(node, new SilentMemberCheck(node), SilentMemberCheck.timeout(node));
-        }
         return server;
-    }
-
-    /** Runs a check as long as the member runs. */
-    private static void repeat(Node node, Runnable check, Duration interval) {
-        var unused = node.getNodeEngine()
-                .getExecutionService()
-                .scheduleWithRepetition(
-                        new DelegatingErrorHandlingRunnable(check, TaskUtils.LOG_AND_SUPPRESS_ERROR_HANDLER),
-                        interval.toMillis(),
-                        interval.toMillis(),
-                        TimeUnit.MILLISECONDS);
     }
 }

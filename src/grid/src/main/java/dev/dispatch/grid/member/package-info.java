@@ -4,7 +4,7 @@
  * <ul>
  *   <li>Start: {@link HazelcastConfiguration} starts the member with the settings of {@link MemberConfig}.
  *   <li>Discovery: {@link MemberNetwork} chooses the addresses, and {@link ReachabilityJoiner} joins the members that answer.
- *   <li>Failure detection: {@link LostConnectionListener} for killed members; {@link FastFailover} or {@link SilentMemberCheck} for
+ *   <li>Failure detection: {@link LostConnectionListener} for killed members; {@link FastFailover} for
  * silent ones.
  *   <li>Data: {@link MemberPromotion} lets the member hold data, and {@link MemberReset} drops the data after an eviction.
  *   <li>Encryption: {@link MemberTls} has the keys, and {@link TlsChannel} encrypts a connection.
@@ -12,7 +12,7 @@
  *   <li>Serialization: {@link CompactType} and {@link RecordCodec}.
  * </ul>
  *
- * <p>The package {@code membership} describes what follows the loss of a member.
+ * <p>The library's package {@code membership} describes what follows the loss of a member.
  */
 @NullMarked
 package dev.dispatch.grid.member;
