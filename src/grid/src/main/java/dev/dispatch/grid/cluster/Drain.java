@@ -12,7 +12,6 @@ import dev.dispatch.grid.settings.Terms;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -81,12 +80,8 @@ public class Drain implements DisposableBean {
     }
 
     static ThreadPoolTaskScheduler thread(String name, TaskFailures failures) {
-        ThreadPoolTaskScheduler thread = new ThreadPoolTaskScheduler();
-        thread.setThreadNamePrefix(name);
-        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // the gate can call after the stop
+        ThreadPoolTaskScheduler thread = failures.scheduler(name, "drain");
         thread.setDaemon(true);
-        thread.setErrorHandler(failures.of("drain"));
-        thread.initialize();
         return thread;
     }
 

@@ -88,11 +88,9 @@ class MemberLifecycle implements SmartLifecycle, MembershipListener, Application
     }
 
     private static ThreadPoolTaskScheduler thread(String name, TaskFailures failures) {
-        ThreadPoolTaskScheduler thread = new ThreadPoolTaskScheduler();
-        thread.setThreadNamePrefix(name);
-        thread.setErrorHandler(failures.of("membership"));
+        ThreadPoolTaskScheduler thread = failures.scheduler(name, "membership");
         thread.setWaitForTasksToCompleteOnShutdown(true); // does not interrupt them; a check ends its own thread
-        thread.initialize();
+
         return thread;
     }
 

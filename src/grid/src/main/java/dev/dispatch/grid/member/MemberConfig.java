@@ -74,6 +74,11 @@ public final class MemberConfig {
         // least 2
         int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         config.setProperty("hazelcast.operation.thread.count", "" + threads);
+        // The default grows with the processors, although these threads only manage the cluster. With fewer than two, a
+        // slow operation would hold up all others
+        config.setProperty("hazelcast.operation.generic.thread.count", "2");
+        // Events are rare, and no listener blocks; the default is 5
+        config.setProperty("hazelcast.event.thread.count", "1");
         // Spring Boot configures the logging
         config.setProperty("hazelcast.logging.type", "slf4j");
         // No data goes to Hazelcast
