@@ -15,21 +15,18 @@ import org.springframework.core.annotation.Order;
 
 /**
  * Logs one line for a failed start that the user can fix. For an invalid setting, the line has the environment variable, the
- * value and the allowed values. Spring Boot reports all other failures, and those of programs that have this jar as a library.
+ * value and the allowed values. Spring Boot reports all other failures.
  */
 // not a FailureAnalyzer: Spring Boot logs an analysis as a banner of several lines
 @Order(Ordered.HIGHEST_PRECEDENCE)
 class StartFailureReporter implements SpringBootExceptionReporter {
-    private static final String CENTER = "dev.dispatch.center.DispatchApplication";
+
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("dispatch");
     private static final Logger log = LoggerFactory.getLogger(StartFailureReporter.class);
 
     @Override
     public boolean reportException(Throwable failure) {
-        if (StackWalker.getInstance()
-                .walk(callers -> callers.noneMatch(caller -> CENTER.equals(caller.getClassName())))) {
-            return false;
-        }
+
         if (ProcessShutdown.inProgress()) {
             log.info("Stopped during the start");
             log.debug("The start failed after the process was told to stop", failure);

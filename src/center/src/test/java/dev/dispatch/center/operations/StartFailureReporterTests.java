@@ -126,12 +126,6 @@ class StartFailureReporterTests {
     }
 
     @Test
-    void failuresOfOtherProgramsAreLeftToSpringBoot() {
-        assertThat(new StartFailureReporter().reportException(new StartRefusedException("PORT is taken")))
-                .isFalse();
-    }
-
-    @Test
     void severalInvalidSettingsShareOneLine() {
         center.withPropertyValues("dispatch.cluster.backups=9", "dispatch.hero.max-wound=-1")
                 .run(context -> assertThat(StartFailureReporter.reason(context.getStartupFailure()))
