@@ -30,11 +30,6 @@ public record UnsavedChanges(
         this(from, upTo, end, incomplete, overflowed, workers, List.of());
     }
 
-    /** The same positions with other workers. */
-    public UnsavedChanges with(List<WorkerSnapshot> others) {
-        return new UnsavedChanges(from, upTo, end, incomplete, overflowed, others);
-    }
-
     /** Number of unsaved changes. */
     public long waiting() {
         return end - from;

@@ -27,6 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -46,10 +48,15 @@ class HeroDatabase {
 
     private static final int DELETE_SIZE = 100_000;
 
+    /** A loaded roster numbers its changes from the time multiplied by this factor, so they come after all changes of an earlier copy. */
+    private static final long POSITIONS_PER_MILLI = 1_000;
+
     /** The columns of the state follow these. */
     private static final String COLUMNS = "roster, name, run, enlisted_at, turns, next_turn_at, ended_at, ended_by";
 
     private static final String UNKNOWN = "UNKNOWN";
+
+    private static final Logger log = LoggerFactory.getLogger(HeroDatabase.class);
 
     /** A hero with the number of the run in which it was stored. */
     record Stored(int run, WorkerSnapshot hero) {}
@@ -166,7 +173,7 @@ class HeroDatabase {
         Map<Integer, List<WorkerSnapshot>> living = heroes.stream()
                 .filter(stored -> stored.hero().isAlive())
                 .collect(Collectors.groupingBy(Stored::run, Collectors.mapping(Stored::hero, Collectors.toList())));
-        HeroRoster loaded = HeroRoster.stored(states, now * WriteBehindTable.POSITIONS_PER_MILLI);
+        HeroRoster loaded = HeroRoster.stored(states, now * POSITIONS_PER_MILLI);
         heroes.stream()
                 .map(Stored::hero)
                 .filter(hero -> !hero.isAlive())
@@ -244,22 +251,33 @@ class HeroDatabase {
      * @param recent heroes that ended since then are always kept
      */
     void deleteEnded(long before, int kept, long recent) {
-        database.cleanUp(jdbc -> {
-            long surplus = jdbc
-                    .queryForList(
-                            "SELECT ended_at FROM heroes WHERE ended_at IS NOT NULL ORDER BY ended_at DESC LIMIT 1 OFFSET ?",
-                            Long.class,
-                            kept)
-                    .stream()
-                    .findFirst()
-                    .orElse(0L);
-            long limit = Math.max(before, Math.min(surplus, recent));
-            return jdbc.update(
-                    "DELETE FROM heroes WHERE (roster, name) IN "
-                            + "(SELECT roster, name FROM heroes WHERE ended_at < ? LIMIT ?) AND ended_at < ?",
-                    limit,
-                    DELETE_SIZE,
-                    limit);
-        });
+        try {
+            database.write(jdbc -> deleteEnded(jdbc, before, kept, recent));
+        } catch (StoreException e) {
+            if (!(e.getCause() instanceof SQLException cause)
+                    || !database.dialect().rejectsRow(cause)) {
+                throw e;
+            }
+            // For example because of a foreign key, which must not stop the saves
+            log.warn("{} keeps rows that ended long ago ({}); retrying later", database.place, Dialect.message(cause));
+        }
+    }
+
+    private static int deleteEnded(JdbcTemplate jdbc, long before, int kept, long recent) {
+        long surplus = jdbc
+                .queryForList(
+                        "SELECT ended_at FROM heroes WHERE ended_at IS NOT NULL ORDER BY ended_at DESC LIMIT 1 OFFSET ?",
+                        Long.class,
+                        kept)
+                .stream()
+                .findFirst()
+                .orElse(0L);
+        long limit = Math.max(before, Math.min(surplus, recent));
+        return jdbc.update(
+                "DELETE FROM heroes WHERE (roster, name) IN "
+                        + "(SELECT roster, name FROM heroes WHERE ended_at < ? LIMIT ?) AND ended_at < ?",
+                limit,
+                DELETE_SIZE,
+                limit);
     }
 }

@@ -8,12 +8,14 @@ import dev.dispatch.center.replay.Kind;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.store.StoreTable;
 import dev.dispatch.grid.store.StoreTable.Row;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -28,8 +30,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +44,7 @@ import org.springframework.stereotype.Component;
  * store that the cluster is alive, and the oldest one deletes heroes that ended long ago.
  */
 @Component
-class HeroTable implements WriteBehindTable {
+class HeroTable implements StoreTable {
     /** The map with the number of the present run. */
     static final String MAP = "runs";
 
@@ -69,7 +72,7 @@ class HeroTable implements WriteBehindTable {
     private final CenterProperties.Store settings;
     private final boolean resumes;
     private final ApplicationEventPublisher events;
-    private final AtomicInteger restored = new AtomicInteger();
+
     private @Nullable Run run;
 
     /** All runs that the store had at the last heartbeat. */
@@ -243,12 +246,23 @@ class HeroTable implements WriteBehindTable {
         return HeroWriter.SAVE_SIZE;
     }
 
-    @Override
-    public void load(Set<RosterId> ids, long now, ToIntFunction<Map<RosterId, Roster>> receiver) {
+    /** Creates rosters from the store, unless they exist. Leaves out the rest when {@code isCancelled}. */
+    void load(Set<RosterId> ids, BooleanSupplier isCancelled, BiConsumer<RosterId, Roster> onRead) {
         publishRunNumber();
         long start = System.nanoTime();
-        forEach(ids, id -> restored.addAndGet(receiver.applyAsInt(Map.of(id, database.load(id.key(), now, resumes)))));
-        int heroes = restored.getAndSet(0);
+        long now = clock.millis();
+        AtomicInteger restored = new AtomicInteger();
+        forEach(ids, id -> {
+            if (!isCancelled.getAsBoolean()) {
+                Roster roster = database.load(id.key(), now, resumes);
+                int size = roster.size();
+                onRead.accept(id, roster);
+                if (WriteBehindRosters.await(rosters.submit(id.key(), new RosterCommand.LoadRoster(roster)))) {
+                    restored.addAndGet(size);
+                }
+            }
+        });
+        int heroes = restored.get();
         if (heroes > 0) {
             Duration took = Duration.ofNanos(System.nanoTime() - start);
             log.info("Restored {} from {} in {} ms", kind.count(heroes), database().place, took.toMillis());
@@ -272,8 +286,8 @@ class HeroTable implements WriteBehindTable {
         }
     }
 
-    @Override
-    public Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> heroes) {
+    /** See {@link HeroWriter#save}. */
+    Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> heroes) {
         return database.save(run().number(), heroes);
     }
 
@@ -282,8 +296,8 @@ class HeroTable implements WriteBehindTable {
         return database.find(roster.key(), name);
     }
 
-    @Override
-    public void endMissing(RosterId roster, Map<String, Long> living, long now) {
+    /** See {@link HeroDatabase#endMissing}. */
+    void endMissing(RosterId roster, Map<String, Long> living, long now) {
         database.endMissing(roster.key(), living, now, now);
     }
 

@@ -44,8 +44,10 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
             ApplicationEventPublisher events) {
         this.rosters = rosters;
         this.instances = instances;
-        this.loop = new WriteBehindLoop(table, status, failures.of("store"), clusterClock, System::nanoTime);
         this.settings = properties.store();
+        boolean isAwaited = settings.acknowledge() == DispatchProperties.Acknowledge.STORED;
+        this.loop = new WriteBehindLoop(
+                table, rosters, isAwaited, status, failures.of("store"), clusterClock, System::nanoTime);
         table.onRefusal = reason -> {
             if (running && table.canLeave()) {
                 running = false;
@@ -69,7 +71,7 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
     @Override
     public void start() {
         running = rosters.areStored();
-        loop.serve(Map.of(HeroDatabase.KIND, rosters), settings.acknowledge() == DispatchProperties.Acknowledge.STORED);
+        loop.serve(Map.of(HeroDatabase.KIND, rosters));
     }
 
     /** Saves what is not saved yet. The center leaves the cluster afterwards. */

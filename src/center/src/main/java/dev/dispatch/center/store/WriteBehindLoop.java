@@ -15,30 +15,30 @@ import java.util.function.LongSupplier;
 import org.springframework.util.ErrorHandler;
 
 /** Saves the rosters of centers. Their truth is in memory, so both sides of a split save, and the later state of a row wins. */
-public final class WriteBehindLoop extends StoreLoop<StoreStatus> {
+final class WriteBehindLoop extends StoreLoop<StoreStatus> {
 
     private static final long PAUSE_MILLIS = 400;
     private static final long PAUSE_IF_AWAITED_MILLIS = 20;
     private static final long MAX_BACKOFF_MILLIS = 4_000;
 
+    private final HeroTable table;
     private final WriteBehindRosters stored;
-    private volatile boolean isAwaited;
+    private final boolean isAwaited;
     private boolean isRestoringRows;
 
-    public WriteBehindLoop(
-            WriteBehindTable table,
+    /** {@code isAwaited} says whether callers wait for the store. */
+    WriteBehindLoop(
+            HeroTable table,
+            Rosters heroes,
+            boolean isAwaited,
             StoreStatus status,
             ErrorHandler failures,
             InstantSource clock,
             LongSupplier nanoTime) {
         super(table, status, failures, clock, nanoTime);
-        this.stored = new WriteBehindRosters(table, rosters, lostRows, clock, this::recordProgress);
-    }
-
-    /** {@code isAwaited} says whether callers wait for the store. */
-    public void serve(Map<String, Rosters> kinds, boolean isAwaited) {
+        this.table = table;
+        this.stored = new WriteBehindRosters(table, heroes, lostRows, clock, this::recordProgress);
         this.isAwaited = isAwaited;
-        serve(kinds);
     }
 
     @Override
@@ -56,7 +56,10 @@ public final class WriteBehindLoop extends StoreLoop<StoreStatus> {
         missing.removeAll(unsaved.keySet());
         if (!isLast && !missing.isEmpty()) {
             missing.retainAll(rosters.own());
-            stored.load(missing, this::isStopping);
+            table.load(missing, this::isStopping, (id, roster) -> {
+                recordProgress();
+                lostRows.loaded(id, roster);
+            });
         }
         stored.retryRejected(isLast);
         boolean hasMore = stored.saveNext(unsaved, maintenance::isDue);

@@ -3,7 +3,7 @@ package dev.dispatch.center.store;
 import dev.dispatch.center.registry.HeroCommand;
 import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.replay.UnsavedChanges;
-import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.Database;
@@ -19,10 +19,10 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -30,12 +30,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Loads and saves the rosters of a {@link WriteBehindLoop}. Round trips to the database and to other instances grow with the number of rows, not
- * with that of rosters. Not thread-safe.
+ * Saves the rosters of a {@link WriteBehindLoop}. The changes of several rosters share a transaction. Not thread-safe.
  */
 final class WriteBehindRosters {
     private static final long RETRY_MILLIS = 60_000;
@@ -43,12 +40,10 @@ final class WriteBehindRosters {
     /** Bounds the memory if the store rejects the ends of all workers. */
     private static final int MAX_REJECTED_ENDS = 100_000;
 
-    private static final Logger log = LoggerFactory.getLogger(WriteBehindRosters.class);
-
     private record Name(RosterId roster, String worker) {}
 
-    private final WriteBehindTable table;
-    private final ServedRosters rosters;
+    private final HeroTable table;
+    private final Rosters rosters;
     private final LostRowCheck lostRows;
     private final InstantSource clock;
     private final Runnable progress;
@@ -62,15 +57,11 @@ final class WriteBehindRosters {
     private final Set<RosterId> pendingFullSaves = new HashSet<>();
 
     /** Rosters are saved round-robin. The next batch begins after this roster. */
-    private RosterId cursor = new RosterId("", -1);
+    private RosterId cursor = new RosterId(HeroDatabase.KIND, -1);
 
     /** Calls {@code progress} after each batch. */
     WriteBehindRosters(
-            WriteBehindTable table,
-            ServedRosters rosters,
-            LostRowCheck lostRows,
-            InstantSource clock,
-            Runnable progress) {
+            HeroTable table, Rosters rosters, LostRowCheck lostRows, InstantSource clock, Runnable progress) {
         this.table = table;
         this.rosters = rosters;
         this.lostRows = lostRows;
@@ -88,33 +79,13 @@ final class WriteBehindRosters {
 
     /** Up to {@code limit} unsaved changes of each roster. Rosters that are not loaded have no answer. */
     Map<RosterId, UnsavedChanges> findUnsaved(Collection<RosterId> ids, int limit) {
-        Map<String, Set<Integer>> keys = ServedRosters.keysByKind(ids);
         Map<RosterId, UnsavedChanges> unsaved = new HashMap<>();
-        askAll(keys, (kind, ofKind) -> rosters.of(kind).submit(ofKind, new HeroCommand.FindUnsaved(limit)))
-                .forEach((kind, answer) ->
-                        answer.forEach((key, changes) -> unsaved.put(new RosterId(kind, key), changes)));
-        return unsaved;
-    }
-
-    /** Creates rosters from the store, unless they exist. Leaves out the rest when {@code isCancelled}. */
-    void load(Set<RosterId> ids, BooleanSupplier isCancelled) {
-        try {
-            table.load(ids, clock.millis(), loaded -> {
-                if (isCancelled.getAsBoolean()) {
-                    throw new CancellationException();
-                }
-                progress.run();
-                return askAll(loaded, this::load).values().stream().reduce(0, Integer::sum);
-            });
-        } catch (CancellationException e) {
-            log.debug("Stopped loading", e);
+        if (!ids.isEmpty()) {
+            Set<Integer> keys = ids.stream().map(RosterId::key).collect(Collectors.toSet());
+            await(rosters.submit(keys, new HeroCommand.FindUnsaved(limit)))
+                    .forEach((key, changes) -> unsaved.put(new RosterId(HeroDatabase.KIND, key), changes));
         }
-    }
-
-    private CompletionStage<Integer> load(RosterId id, Roster roster) {
-        int size = roster.size();
-        lostRows.loaded(id, roster);
-        return rosters.of(id.kind()).load(id.key(), roster).thenApply(isNew -> isNew ? size : 0);
+        return unsaved;
     }
 
     /** Forgets the rosters that have moved away, and returns how many workers of the others the store rejects. */
@@ -130,15 +101,21 @@ final class WriteBehindRosters {
      * @return whether to call again at once. False if no roster has recorded its save, because the next call would only repeat it
      */
     boolean saveNext(Map<RosterId, UnsavedChanges> reported, BooleanSupplier isLate) {
-        Set<RosterId> whole = incomplete(reported);
-        whole.addAll(pendingFullSaves);
-        saveFully(whole);
+        for (RosterId id : new TreeSet<>(reported.keySet())) {
+            if (pendingFullSaves.contains(id)
+                    || Objects.requireNonNull(reported.get(id)).incomplete()) {
+                saveFully(id);
+            }
+        }
         boolean isRecorded = false;
         boolean hasMore = false;
         for (Iterator<List<RosterId>> batches = batches(reported).iterator(); batches.hasNext(); ) {
             List<RosterId> batch = batches.next();
             Map<RosterId, UnsavedChanges> changes = findUnsaved(batch, table.batchSize());
-            writeChanges(changes);
+            Map<RosterId, List<WorkerSnapshot>> workers = new HashMap<>();
+            changes.forEach((id, unsaved) -> workers.put(id, unsaved.workers()));
+            workers.values().removeIf(List::isEmpty);
+            write(workers);
             Map<RosterId, Boolean> recorded = askAll(changes, (id, saved) -> markSaved(id, saved.upTo(), false));
             changes.keySet().removeIf(id -> !recorded.getOrDefault(id, false));
             cursor = batch.get(batch.size() - 1);
@@ -165,13 +142,6 @@ final class WriteBehindRosters {
         }
     }
 
-    private static Set<RosterId> incomplete(Map<RosterId, UnsavedChanges> reported) {
-        return reported.entrySet().stream()
-                .filter(roster -> roster.getValue().incomplete())
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toCollection(HashSet::new));
-    }
-
     /** Groups the rosters that list all their changes. A group has the changes for one statement, or is a single roster. */
     private List<List<RosterId>> batches(Map<RosterId, UnsavedChanges> reported) {
         Map<RosterId, Long> changed = new TreeMap<>(
@@ -184,59 +154,24 @@ final class WriteBehindRosters {
         return ServedRosters.batches(changed, table.batchSize());
     }
 
-    /** Saves all workers of these rosters, whether they have changed or not. */
-    private void saveFully(Set<RosterId> ids) {
-        Iterator<RosterId> rest = new TreeSet<>(ids).iterator();
-        while (rest.hasNext()) {
-            long now = clock.millis();
-            Map<RosterId, UnsavedChanges> batch = new HashMap<>();
-
-            for (int rows = 0; rest.hasNext() && rows < table.batchSize(); ) {
-                RosterId id = rest.next();
-                HeroRoster roster = (HeroRoster) rosters.of(id.kind()).copy(id.key());
-                if (roster != null) {
-                    UnsavedChanges changes = withUnlisted(roster, pendingFullSaves.contains(id));
-                    batch.put(id, changes);
-
-                    rows += changes.workers().size();
-                }
-            }
-            writeChanges(batch);
-            endMissing(batch, now);
-            askAll(batch, (id, copy) -> markSaved(id, copy.upTo(), copy.incomplete()));
-            pendingFullSaves.removeAll(batch.keySet());
+    /** Saves all workers of a roster, whether they have changed or not. */
+    private void saveFully(RosterId id) {
+        long copiedAt = clock.millis();
+        if (!(rosters.copy(id.key()) instanceof HeroRoster copy)) {
+            return;
         }
-    }
-
-    /** All changes of a roster, after the living workers that the store may lack. */
-    private static UnsavedChanges withUnlisted(HeroRoster roster, boolean isFullSave) {
-        UnsavedChanges listed = roster.unsaved(Integer.MAX_VALUE);
-        Stream<WorkerSnapshot> unlisted = isFullSave || listed.incomplete() ? roster.living().stream() : Stream.empty();
-        return listed.with(Stream.concat(unlisted, listed.workers().stream()).toList());
-    }
-
-    /** A change log that has overflowed has forgotten which workers ended. So this ends each row whose worker is not in the full copy. */
-    private void endMissing(Map<RosterId, UnsavedChanges> copies, long copiedAt) {
-        copies.forEach((id, copy) -> {
-            if (copy.overflowed()) {
-                Map<String, Long> living = copy.workers().stream()
-                        .filter(WorkerSnapshot::isAlive)
-                        .collect(Collectors.toMap(WorkerSnapshot::name, WorkerSnapshot::enlistedAt, Math::max));
-                rejected.keySet().removeIf(name -> name.roster().equals(id) && !living.containsKey(name.worker()));
-                table.endMissing(id, living, copiedAt);
-            }
-        });
-    }
-
-    private void writeChanges(Map<RosterId, UnsavedChanges> batch) {
-        Map<RosterId, List<WorkerSnapshot>> workers = new HashMap<>();
-
-        batch.forEach((id, changes) -> {
-            if (!changes.workers().isEmpty()) {
-                workers.put(id, changes.workers());
-            }
-        });
-        write(workers);
+        UnsavedChanges listed = copy.unsaved(Integer.MAX_VALUE);
+        List<WorkerSnapshot> living = copy.living();
+        write(Map.of(
+                id, Stream.concat(living.stream(), listed.workers().stream()).toList()));
+        if (listed.overflowed()) { // the log has forgotten which workers ended
+            Map<String, Long> enlistedAt =
+                    living.stream().collect(Collectors.toMap(WorkerSnapshot::name, WorkerSnapshot::enlistedAt));
+            rejected.keySet().removeIf(name -> name.roster().equals(id) && !enlistedAt.containsKey(name.worker()));
+            table.endMissing(id, enlistedAt, copiedAt);
+        }
+        await(markSaved(id, listed.upTo(), listed.incomplete()));
+        pendingFullSaves.remove(id);
     }
 
     private void write(Map<RosterId, List<WorkerSnapshot>> workers) {
@@ -268,8 +203,7 @@ final class WriteBehindRosters {
     }
 
     private CompletionStage<Boolean> markSaved(RosterId id, long position, boolean all) {
-        return rosters.submit(
-                        id, new HeroCommand.MarkSaved(rosters.of(id.kind()).localInstanceId(), position, all))
+        return rosters.submit(id.key(), new HeroCommand.MarkSaved(rosters.localInstanceId(), position, all))
                 .thenApply(Boolean.TRUE::equals);
     }
 
@@ -279,9 +213,11 @@ final class WriteBehindRosters {
         Map<K, CompletionStage<R>> pending = new HashMap<>();
         subjects.forEach((key, value) -> pending.put(key, question.apply(key, value)));
         Map<K, R> answers = new HashMap<>();
-        pending.forEach((key, answer) -> answers.put(
-                key,
-                answer.toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join()));
+        pending.forEach((key, answer) -> answers.put(key, await(answer)));
         return answers;
+    }
+
+    static <R extends @Nullable Object> R await(CompletionStage<R> answer) {
+        return answer.toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
     }
 }

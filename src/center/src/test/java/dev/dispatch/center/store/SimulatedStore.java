@@ -103,8 +103,8 @@ public final class SimulatedStore {
                     new TreeSet<>(ids).forEach(action); // threads of its own would not be simulated
                 }
             };
-            loop = new WriteBehindLoop(table, status, failures, clock, () -> nanoTime);
-            loop.serve(Map.of(HeroDatabase.KIND, rosters), false);
+            loop = new WriteBehindLoop(table, rosters, false, status, failures, clock, () -> nanoTime);
+            loop.serve(Map.of(HeroDatabase.KIND, rosters));
         }
 
         /** Loads missing rosters and saves changes until there are no more. Returns the pause until the next call. */

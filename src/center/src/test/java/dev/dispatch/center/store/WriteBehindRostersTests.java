@@ -15,7 +15,6 @@ import dev.dispatch.center.replay.UnsavedChanges;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.store.ServedRosters;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -32,11 +31,11 @@ class WriteBehindRostersTests {
 
     private record State() {}
 
-    private final WriteBehindTable table = mock();
+    private final HeroTable table = mock();
     private final Rosters heroes = mock();
-    private final ServedRosters kinds = new ServedRosters();
+
     private final WriteBehindRosters rosters =
-            new WriteBehindRosters(table, kinds, mock(), InstantSource.fixed(Instant.EPOCH), () -> {});
+            new WriteBehindRosters(table, heroes, mock(), InstantSource.fixed(Instant.EPOCH), () -> {});
 
     /** Of the two rosters. */
     private final long[] changed = new long[2];
@@ -44,10 +43,10 @@ class WriteBehindRostersTests {
     private final long[] saved = new long[2];
 
     WriteBehindRostersTests() {
-        kinds.serve(Map.of("", heroes));
+
         when(heroes.localInstanceId()).thenReturn(HOME);
         when(table.batchSize()).thenReturn(10);
-        when(heroes.own()).thenReturn(Set.of(0, 1));
+
         when(heroes.submit(anySet(), any(HeroCommand.FindUnsaved.class)))
                 .then(call -> completedFuture(call.<Set<Integer>>getArgument(0).stream()
                         .collect(Collectors.toMap(
@@ -76,7 +75,7 @@ class WriteBehindRostersTests {
     }
 
     private boolean saveNext(boolean isLate) {
-        return rosters.saveNext(rosters.findUnsaved(kinds.own(), 0), () -> isLate);
+        return rosters.saveNext(rosters.findUnsaved(Set.of(new RosterId("", 0), new RosterId("", 1)), 0), () -> isLate);
     }
 
     @Test

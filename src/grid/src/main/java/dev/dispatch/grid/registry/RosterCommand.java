@@ -66,7 +66,7 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
         }
     }
 
-    /** Creates a roster from the store, unless it exists; answers whether it did. */
+    /** Creates a roster from the store, unless it exists; answers whether it did. The sender must not use the roster afterwards. */
     record LoadRoster(Roster loaded) implements EntryProcessor<Integer, Roster, Boolean> {
         @Override
         public Boolean process(Entry<Integer, @Nullable Roster> entry) {

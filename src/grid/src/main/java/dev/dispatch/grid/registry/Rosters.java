@@ -117,11 +117,6 @@ public class Rosters {
                 : sweep(others);
     }
 
-    /** Creates a roster from the store, unless it exists. The roster must not be used afterwards. */
-    public CompletionStage<Boolean> load(int key, Roster roster) {
-        return submit(key, new RosterCommand.LoadRoster(roster));
-    }
-
     /** Whether rosters are loaded from a store, and saved in it. */
     public boolean areStored() {
         return stored;

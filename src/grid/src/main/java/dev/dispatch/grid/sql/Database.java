@@ -12,8 +12,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -23,8 +21,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 public class Database {
     /** If the database rejects more rows than this before it accepts any, it has failed as a whole. */
     public static final int MAX_REJECTED = 1_000;
-
-    private static final Logger log = LoggerFactory.getLogger(Database.class);
 
     /** The file or URL, for messages. */
     public final String place;
@@ -234,19 +230,6 @@ public class Database {
     public void reconnectAfter(StoreException failure) {
         if (failure.getCause() instanceof SQLException && dataSource instanceof ConnectionPool own) {
             own.evict();
-        }
-    }
-
-    /** Deletes old rows, and returns how many. If the database rejects that, such as because of a foreign key, saves still go on. */
-    public int cleanUp(Function<JdbcTemplate, Integer> deletion) {
-        try {
-            return write(deletion);
-        } catch (StoreException e) {
-            if (!(e.getCause() instanceof SQLException cause) || !dialect().rejectsRow(cause)) {
-                throw e;
-            }
-            log.warn("{} keeps rows that ended long ago ({}); retrying later", place, Dialect.message(cause));
-            return 0;
         }
     }
 

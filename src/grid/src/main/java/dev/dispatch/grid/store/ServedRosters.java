@@ -5,7 +5,6 @@ import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +12,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The rosters of all kinds that a {@link StoreLoop} loads and saves. Thread-safe. */
@@ -52,11 +50,6 @@ public final class ServedRosters {
     public <R extends @Nullable Object> CompletionStage<R> submit(
             RosterId id, EntryProcessor<Integer, Roster, R> command) {
         return of(id.kind()).submit(id.key(), command);
-    }
-
-    public static Map<String, Set<Integer>> keysByKind(Collection<RosterId> ids) {
-        return ids.stream()
-                .collect(Collectors.groupingBy(RosterId::kind, Collectors.mapping(RosterId::key, Collectors.toSet())));
     }
 
     /** Groups rosters in the given order, each with its number of rows. A group has at most {@code size} rows, or is a single roster. */
