@@ -210,7 +210,7 @@ final class FieldNameInspector extends ValueDeserializerModifier {
                 json.nextToken();
                 fields.put(name, context.bufferAsCopyOfValue(json));
             }
-            check(fields.keySet(), ReadReport.of(context));
+            check(fields.keySet(), ReadReport.current());
             TokenBuffer checked = context.bufferForInputBuffering(json);
             checked.writeStartObject();
             fields.forEach((field, value) -> {

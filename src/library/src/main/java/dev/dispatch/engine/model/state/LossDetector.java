@@ -118,7 +118,7 @@ final class LossDetector extends ValueDeserializerModifier {
             public @Nullable Object deserializeKey(String text, DeserializationContext context) {
                 Object key = keys.deserializeKey(text, context);
                 if (key != null && !rule.holds(key, text)) {
-                    report(type.getRawClass(), text, context.getParser(), context);
+                    report(type.getRawClass(), text, context.getParser());
                 }
                 return key;
             }
@@ -158,12 +158,12 @@ final class LossDetector extends ValueDeserializerModifier {
         return deserializer.getClass().getName().startsWith("tools.jackson.databind.");
     }
 
-    private static void report(Class<?> type, String value, @Nullable JsonParser json, DeserializationContext context) {
+    private static void report(Class<?> type, String value, @Nullable JsonParser json) {
         TokenStreamContext place = json == null ? null : json.streamReadContext();
         while (place != null && place.currentName() == null) {
             place = place.getParent();
         }
-        ReadReport.of(context)
+        ReadReport.current()
                 .addLoss(
                         type.getSimpleName() + " cannot hold " + RoundTripDifference.shorten(value),
                         place == null ? "" : place.currentName() + ": ");
@@ -206,7 +206,7 @@ final class LossDetector extends ValueDeserializerModifier {
             String text = json.getString();
             Object value = _delegatee.deserialize(json, context);
             if (value != null && !rule.holds(value, text)) {
-                report(handledType(), text, json, context);
+                report(handledType(), text, json);
             }
             return value;
         }
@@ -215,7 +215,7 @@ final class LossDetector extends ValueDeserializerModifier {
         @Override
         public @Nullable Object getNullValue(DeserializationContext context) {
             if (handledType().isPrimitive()) {
-                report(handledType(), "null", context.getParser(), context);
+                report(handledType(), "null", context.getParser());
             }
             return super.getNullValue(context);
         }
@@ -266,7 +266,7 @@ final class LossDetector extends ValueDeserializerModifier {
             TokenStreamContext array = json.hasToken(JsonToken.START_ARRAY) ? json.streamReadContext() : null;
             Object value = super.deserialize(json, context);
             if (array != null && value instanceof Set<?> set && set.size() < array.getEntryCount()) {
-                report(Set.class, "equal elements", json, context);
+                report(Set.class, "equal elements", json);
             }
             return value;
         }

@@ -4,7 +4,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
@@ -13,16 +15,32 @@ import tools.jackson.databind.deser.DeserializationProblemHandler;
 
 /** The unknown fields, aliases, naming mismatches and lost values that one read of a state has found, at any depth. */
 final class ReadReport {
-    private final Set<String> unknown = new HashSet<>();
-    private final Map<String, Set<String>> namesByAlias = new HashMap<>();
-    private @Nullable String namingMismatch;
+    /** An attribute of Jackson's context would cost a copy of the reader and of its configuration for each read. */
+    private static final ThreadLocal<@Nullable ReadReport> CURRENT = new ThreadLocal<>();
 
-    /** Each loss, with the field that first had it. Most reads have none, and allocate no map. */
+    // Most reads find nothing, and allocate no collection
+    private Set<String> unknown = Set.of();
+    private Map<String, Set<String>> namesByAlias = Map.of();
+
+    /** Each loss, with the field that first had it. */
     private Map<String, String> losses = Map.of();
 
-    static ReadReport of(DeserializationContext context) {
-        // A deserializer of the application may start a read of its own
-        return context.getAttribute(ReadReport.class) instanceof ReadReport report ? report : new ReadReport();
+    private @Nullable String namingMismatch;
+
+    /** Runs a read, whose deserializers add their findings to this report. */
+    <S> S during(Supplier<S> read) {
+        ReadReport outer = CURRENT.get(); // a constructor may read another worker
+        CURRENT.set(this);
+        try {
+            return read.get();
+        } finally {
+            CURRENT.set(outer);
+        }
+    }
+
+    /** The report of the read in the calling thread. Outside of such a read, nobody asks for the findings. */
+    static ReadReport current() {
+        return Objects.requireNonNullElseGet(CURRENT.get(), ReadReport::new);
     }
 
     boolean hasUnknown() {
@@ -38,10 +56,12 @@ final class ReadReport {
     }
 
     void addUnknown(String field) {
+        unknown = unknown.isEmpty() ? new HashSet<>() : unknown;
         unknown.add(field);
     }
 
     void addAlias(String alias, String name) {
+        namesByAlias = namesByAlias.isEmpty() ? new HashMap<>() : namesByAlias;
         namesByAlias.computeIfAbsent(alias, key -> new HashSet<>()).add(name);
     }
 
@@ -61,9 +81,7 @@ final class ReadReport {
     }
 
     void addLoss(String loss, String field) {
-        if (losses.isEmpty()) {
-            losses = new LinkedHashMap<>();
-        }
+        losses = losses.isEmpty() ? new LinkedHashMap<>() : losses;
         losses.putIfAbsent(loss, field);
     }
 
@@ -94,7 +112,7 @@ final class ReadReport {
                 ValueDeserializer<?> deserializer,
                 Object bean,
                 String name) {
-            of(context).addUnknown(name);
+            current().addUnknown(name);
             json.skipChildren();
             return true;
         }

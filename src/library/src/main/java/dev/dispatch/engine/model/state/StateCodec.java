@@ -222,9 +222,8 @@ public final class StateCodec<S> {
     }
 
     private S parse(ObjectReader reader, byte[] json, ReadReport report) {
-        ObjectReader reporting = reader.withAttribute(ReadReport.class, report);
-        try (JsonParser parser = ExactDecimals.parser(reporting.createParser(json))) {
-            return reporting.readValue(parser);
+        try (JsonParser parser = ExactDecimals.parser(reader.createParser(json))) {
+            return report.during(() -> reader.readValue(parser));
         }
     }
 
