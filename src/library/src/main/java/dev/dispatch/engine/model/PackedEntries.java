@@ -2,6 +2,7 @@ package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.history.History;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -59,11 +60,12 @@ final class PackedEntries {
     }
 
     private long[] rows = {};
-    private byte[][] states = {};
     private @Nullable HistoryTemplate[] templates = {};
 
-    /** The entries that are not packable; null in all other slots. */
-    private @Nullable WorkerEntry[] unpacked = {};
+    /** The state of a packed worker, or the entry of any other. One array for both halves the garbage collector's search for new objects. */
+    private @Nullable Object[] contents = {};
+
+    private final BitSet unpacked = new BitSet();
 
     /** Indexed by a hash of the host. */
     private final @Nullable HistoryTemplate[] templateCache = new HistoryTemplate[CACHED_TEMPLATES];
@@ -83,14 +85,14 @@ final class PackedEntries {
     }
 
     WorkerEntry get(int slot) {
-        WorkerEntry entry = unpacked[slot];
+        WorkerEntry entry = getIfUnpacked(slot);
         if (entry != null) {
             return entry;
         }
         int row = slot * WIDTH;
         int tookMillis = high(rows[row + TOOK_AND_EDIT]);
         return new WorkerEntry(
-                states[slot],
+                state(slot),
                 rows[row + VERSION],
                 rows[row + LAST_DUE_AT],
                 tookMillis,
@@ -108,9 +110,10 @@ final class PackedEntries {
 
     void set(int slot, WorkerEntry entry) {
         removeFromCounts(slot);
-        unpacked[slot] = isPackable(entry) ? null : entry;
-        states[slot] = entry.state();
-        counts.add(states[slot], unpacked[slot]);
+        boolean isPacked = isPackable(entry);
+        contents[slot] = isPacked ? entry.state() : entry;
+        unpacked.set(slot, !isPacked);
+        counts.add(entry.state(), isPacked ? null : entry);
         HistoryTemplate template = templates[slot];
         if (template == null || !template.fits(entry.history())) {
             template = templateFor(entry.history());
@@ -127,7 +130,12 @@ final class PackedEntries {
 
     @Nullable
     WorkerEntry getIfUnpacked(int slot) {
-        return unpacked[slot];
+        return unpacked.get(slot) ? (WorkerEntry) contents[slot] : null;
+    }
+
+    private byte[] state(int slot) {
+        WorkerEntry entry = getIfUnpacked(slot);
+        return entry != null ? entry.state() : (byte[]) Objects.requireNonNull(contents[slot]);
     }
 
     long version(int slot) {
@@ -145,21 +153,21 @@ final class PackedEntries {
 
     void clear(int slot) {
         removeFromCounts(slot);
-        states[slot] = null;
-        unpacked[slot] = null;
+        contents[slot] = null;
+        unpacked.clear(slot);
         setTemplate(slot, null);
     }
 
     void resize(int capacity) {
         rows = Arrays.copyOf(rows, capacity * WIDTH);
-        states = Arrays.copyOf(states, capacity);
+
         templates = Arrays.copyOf(templates, capacity);
-        unpacked = Arrays.copyOf(unpacked, capacity);
+        contents = Arrays.copyOf(contents, capacity);
     }
 
     private void removeFromCounts(int slot) {
-        if (states[slot] != null) {
-            counts.remove(states[slot], unpacked[slot]);
+        if (contents[slot] != null) {
+            counts.remove(state(slot), getIfUnpacked(slot));
         }
     }
 
