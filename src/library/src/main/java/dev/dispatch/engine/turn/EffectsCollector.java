@@ -6,10 +6,8 @@ import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.TurnEffects;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.turn.observation.CauseChain;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Collects what a successful attempt commits besides its state. */
@@ -38,7 +36,7 @@ public final class EffectsCollector {
                     row.operation().name(),
                     row.roster().kind(),
                     row.name());
-            followUps.add(new FollowUp(UUID.nameUUIDFromBytes(source.getBytes(StandardCharsets.UTF_8)), name, row));
+            followUps.add(new FollowUp(StableId.of(source), name, row));
         }
         return followUps;
     }

@@ -55,6 +55,11 @@ final class ExchangeRounds {
         return now == roundAt && nextRoundAt() > now ? now + 1 : now;
     }
 
+    /** Until when a result may wait for an exchange that later turns need anyway: two rounds. */
+    long latestDelivery(long now) {
+        return now + 2 * spacing();
+    }
+
     long lastRoundAt() {
         return roundAt;
     }

@@ -6,8 +6,11 @@ import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.MDC;
 
 /**
  * An attempt that has run in the calling thread, without a {@link TurnLoop}. The test kit takes its turns in this way.
@@ -24,13 +27,18 @@ public record InlineTurn(TurnResult result, List<Throwable> thrown) {
     public static <S> List<InlineTurn> runAll(
             WorkerKind<S> kind, List<WorkerSnapshot> due, Set<Long> withdrawn, InstantSource clock) {
         List<InlineTurn> ended = new ArrayList<>();
-        for (WorkerSnapshot worker : due) {
-            RunningTurn<S> turn = new RunningTurn<>(
-                    kind, 0, worker, withdrawn, null, clock, () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()));
-            if (turn.run(null)) {
-                CauseChain causes = turn.failedWith();
-                ended.add(new InlineTurn(turn.result(), causes == null ? List.of() : causes.chain()));
+        Map<String, String> callersContext = Objects.requireNonNullElse(MDC.getCopyOfContextMap(), Map.of());
+        try {
+            for (WorkerSnapshot worker : due) {
+                RunningTurn<S> turn = new RunningTurn<>(
+                        kind, 0, worker, withdrawn, null, clock, () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()));
+                if (turn.run(null)) {
+                    CauseChain causes = turn.failedWith();
+                    ended.add(new InlineTurn(turn.result(), causes == null ? List.of() : causes.chain()));
+                }
             }
+        } finally {
+            MDC.setContextMap(callersContext);
         }
         return ended;
     }

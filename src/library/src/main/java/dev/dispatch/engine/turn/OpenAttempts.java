@@ -1,11 +1,13 @@
 package dev.dispatch.engine.turn;
 
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * The attempts that one roster has handed to this instance, and that have no result yet. Some run, and the others are still queued. Only the thread of
@@ -20,98 +22,119 @@ final class OpenAttempts {
      */
     final Set<Long> withdrawn = ConcurrentHashMap.newKeySet();
 
-    private final Map<Long, RunningTurn<?>> byToken = new LinkedHashMap<>();
+    /** In the order of their tokens. An attempt that has left stays in this list until the next {@link #open}, so leaving needs no search. */
+    private final List<RunningTurn<?>> turns = new ArrayList<>();
 
     /** The tokens of attempts that have ended, but that the roster must still count as running. */
-    private final Set<Long> parked = new HashSet<>();
+    private final List<Long> parked = new ArrayList<>();
 
-    void add(RunningTurn<?> turn) {
-        byToken.put(turn.token(), turn);
+    private int size;
+
+    void addAll(List<? extends RunningTurn<?>> taken) {
+        turns.addAll(taken);
+        size += taken.size();
     }
 
     void remove(RunningTurn<?> turn) {
-        byToken.remove(turn.token());
+        size -= turn.hasLeft ? 0 : 1;
+        turn.hasLeft = true;
+    }
+
+    private List<RunningTurn<?>> open() {
+        if (size < turns.size()) {
+            turns.removeIf(turn -> turn.hasLeft);
+        }
+        return turns;
+    }
+
+    private boolean removeIf(Predicate<RunningTurn<?>> isOver) {
+        int before = size;
+        open().stream().filter(isOver).forEach(this::remove);
+        return size < before;
     }
 
     /** Keeps an ended attempt open until {@link #removeParked}. */
     void park(RunningTurn<?> turn) {
+        remove(turn);
         parked.add(turn.token());
     }
 
     boolean removeParked() {
-        boolean hasRemoved = byToken.keySet().removeAll(parked);
+        boolean hasRemoved = !parked.isEmpty();
         parked.clear();
         return hasRemoved;
     }
 
     /** The number of attempts that have a thread, or need one. */
     int size() {
-        return byToken.size() - parked.size();
+        return size;
     }
 
     boolean isEmpty() {
-        return byToken.isEmpty();
+        return size == 0 && parked.isEmpty();
     }
 
     long[] tokens() {
-        return byToken.keySet().stream().mapToLong(Long::longValue).toArray();
+        long[] tokens = new long[open().size() + parked.size()];
+        Arrays.setAll(tokens, i -> i < size ? turns.get(i).token() : parked.get(i - size));
+        return tokens;
     }
 
     boolean hasSuspect() {
-        return byToken.values().stream().anyMatch(RunningTurn::isSuspect);
+        return open().stream().anyMatch(RunningTurn::isSuspect);
     }
 
     /** How late the oldest queued attempt is, in milliseconds. */
     long longestWait(long now) {
-        return byToken.values().stream()
+        return open().stream()
                 .filter(turn -> !turn.control.hasBegun())
                 .mapToLong(turn -> turn.lateness(now))
                 .reduce(0, Math::max);
     }
 
     void interrupt(String reason) {
-        byToken.values().forEach(turn -> turn.control.interrupt(reason));
+        open().forEach(turn -> turn.control.interrupt(reason));
     }
 
     void enforceTimeouts() {
-        byToken.values().forEach(RunningTurn::enforceTimeout);
+        open().forEach(RunningTurn::enforceTimeout);
     }
 
     boolean removeAbandoned() {
-        return byToken.values().removeIf(turn -> turn.control.isAbandoned() && !parked.contains(turn.token()));
+        return removeIf(turn -> turn.control.isAbandoned());
     }
 
     boolean cancelQueued() {
-        return byToken.values().removeIf(turn -> turn.control.cancel());
+        return removeIf(turn -> turn.control.cancel());
     }
 
     /** Cancels the queued attempts that are withdrawn. Keeps the tokens from {@code firstAwaited} on, whose attempts have not arrived yet. */
     boolean cancelWithdrawn(long firstAwaited) {
-        boolean hasRemoved = false;
-        for (long token : List.copyOf(withdrawn)) {
-            if (token < firstAwaited) {
-                hasRemoved |= cancel(token);
-                withdrawn.remove(token);
-            }
+        if (withdrawn.isEmpty()) {
+            return false;
         }
+        Set<Long> arrived =
+                withdrawn.stream().filter(token -> token < firstAwaited).collect(Collectors.toSet());
+        boolean hasRemoved = cancel(arrived);
+        withdrawn.removeAll(arrived);
         return hasRemoved;
     }
 
     /** Cancels or interrupts the attempts whose results the roster would refuse. */
     boolean revoke(long[] tokens) {
-        boolean hasRemoved = false;
-        for (long token : tokens) {
-            hasRemoved |= cancel(token);
-            RunningTurn<?> turn = byToken.get(token);
-            if (turn != null) {
-                turn.control.interrupt("Interrupted, as the worker was terminated, or goes on at another instance");
-            }
+        if (tokens.length == 0) {
+            return false;
         }
+        Set<Long> revoked = LongStream.of(tokens).boxed().collect(Collectors.toSet());
+        boolean hasRemoved = cancel(revoked);
+        open().stream()
+                .filter(turn -> revoked.contains(turn.token()))
+                .forEach(turn -> turn.control.interrupt(
+                        "Interrupted, as the worker was terminated, or goes on at another instance"));
         return hasRemoved;
     }
 
-    private boolean cancel(long token) {
-        RunningTurn<?> turn = byToken.get(token);
-        return turn != null && turn.control.cancel() && byToken.remove(token, turn);
+    private boolean cancel(Set<Long> tokens) {
+        return !tokens.isEmpty() && removeIf(turn -> tokens.contains(turn.token()) && turn.control.cancel());
     }
 }

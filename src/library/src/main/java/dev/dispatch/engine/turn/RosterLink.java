@@ -113,10 +113,15 @@ final class RosterLink {
         return Math.max(forecast.sampleLongestWait(isOwn, now), attempts.longestWait(now));
     }
 
-    /** Buffers the result of a turn for the next round. An urgent result does not wait. */
-    void addResult(RunningTurn<?> turn, long dueAt) {
+    /**
+     * Buffers the result of a turn, which is due at a time. The result waits for an exchange that fetches turns by {@code latestAt}, unless it is
+     * urgent.
+     */
+    void addResult(RunningTurn<?> turn, long dueAt, long latestAt) {
         attempts.remove(turn);
-        deliverAt = Math.min(deliverAt, dueAt);
+        boolean sharesExchange =
+                hasDueTurns(Math.min(latestAt, turn.result().next().at()));
+        deliverAt = Math.min(deliverAt, sharesExchange ? Math.max(dueAt, nextTurnAt()) : dueAt);
         undelivered.add(turn.result());
         needsSync |= turn.isUrgent();
     }
@@ -194,7 +199,7 @@ final class RosterLink {
         inFlight = null;
         needsSync |= taken.size() < answer.due().size();
         needsSync |= attempts.revoke(answer.revoked());
-        taken.forEach(attempts::add);
+        attempts.addAll(taken);
         cancelWithdrawn();
     }
 

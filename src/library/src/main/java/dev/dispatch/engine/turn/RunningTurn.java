@@ -17,7 +17,6 @@ import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Workers;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -25,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -45,6 +43,9 @@ final class RunningTurn<S> implements Turn {
     final AttemptControl control = new AttemptControl();
     final TurnRequests requests = new TurnRequests();
 
+    /** Whether the attempt has left its {@link OpenAttempts}. Only the thread of the loop uses it. */
+    boolean hasLeft;
+
     private final WorkerKind<S> kind;
     private final int rosterKey;
     private final WorkerSnapshot worker;
@@ -62,6 +63,7 @@ final class RunningTurn<S> implements Turn {
     private boolean wasAttempted;
     private volatile long startNanos;
     private long nanos;
+    private boolean isTimedOut;
     private @Nullable CauseChain failedWith;
     private volatile @Nullable TurnResult result;
 
@@ -111,7 +113,7 @@ final class RunningTurn<S> implements Turn {
         wasAttempted = true;
         traceId = ownTraceId;
         try {
-            Ending early = task.prepare(clock.millis());
+            Ending early = task.prepare(control.beganAt());
             if (early != null) {
                 end(early, null, null);
             } else {
@@ -127,7 +129,7 @@ final class RunningTurn<S> implements Turn {
     }
 
     private void succeed(Decoded<S> before, @Nullable S after) {
-        Instant now = clock.instant();
+        long now = clock.millis();
         byte[] state;
         Ending ending;
         if (requests.finishes) {
@@ -139,11 +141,11 @@ final class RunningTurn<S> implements Turn {
         } else {
             state = kind.write(after, before);
             Deadline next = requests.delay != null
-                    ? kind.timing(after).afterDelay(requests.delay, now)
-                    : task.nextDeadline(after, now.toEpochMilli());
+                    ? kind.timing(after).afterDelay(requests.delay, clock.instant())
+                    : task.nextDeadline(after, now);
             ending = new Ending(Outcome.COMPLETED, next, "");
         }
-        end(ending, state, EffectsCollector.collect(kind, name(), task, requests, now.toEpochMilli()));
+        end(ending, state, EffectsCollector.collect(kind, name(), task, requests, now));
     }
 
     private void fail(CauseChain causes) {
@@ -162,6 +164,8 @@ final class RunningTurn<S> implements Turn {
         CurrentTurn.exit();
         nanos = nanoTime.getAsLong() - startNanos;
         int millis = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000_000);
+        isTimedOut =
+                millis - poolWaitMillis() > kind.settingsOf(name()).timeout().toMillis();
         long cause = failedWith == null ? 0 : FailureGroup.cause(failedWith.fingerprint(), ending.failure(), name());
         result = new TurnResult(
                 worker.name(),
@@ -199,8 +203,7 @@ final class RunningTurn<S> implements Turn {
     @Override
     public String id() {
         if (id == null) {
-            id = UUID.nameUUIDFromBytes(task.idSource().getBytes(StandardCharsets.UTF_8))
-                    .toString();
+            id = StableId.of(task.idSource()).toString();
         }
         return id;
     }
@@ -264,8 +267,7 @@ final class RunningTurn<S> implements Turn {
 
     /** Whether the attempt, which must have ended, took longer than its timeout. */
     boolean isTimedOut() {
-        return TimeUnit.NANOSECONDS.toMillis(nanos) - poolWaitMillis()
-                > kind.settingsOf(name()).timeout().toMillis();
+        return isTimedOut;
     }
 
     String timeoutSetting() {

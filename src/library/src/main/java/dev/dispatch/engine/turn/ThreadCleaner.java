@@ -2,12 +2,11 @@ package dev.dispatch.engine.turn;
 
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.MDC;
 import org.springframework.context.i18n.LocaleContextHolder;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Clears what a turn may have left in its thread: the MDC, the locale, the user of Spring Security, and the class loader. */
+/** Clears what a turn may have left in its thread: the locale, the user of Spring Security, and the class loader. {@link TurnObserver} replaces the MDC. */
 final class ThreadCleaner {
     private static final String SECURITY = "org.springframework.security.core.context.SecurityContextHolder";
 
@@ -28,7 +27,7 @@ final class ThreadCleaner {
     }
 
     void clear() {
-        MDC.clear();
+
         LocaleContextHolder.resetLocaleContext();
         Thread.currentThread().setContextClassLoader(classLoader);
         if (clearUser != null) {

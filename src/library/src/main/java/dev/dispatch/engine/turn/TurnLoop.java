@@ -272,10 +272,12 @@ final class TurnLoop<S> {
             boolean hasFailed = turn.hasFailedUnexpectedly();
             if (hasFailed && isStopping && !isEndingTurns) {
                 link.giveBackAfterMove(turn);
-            } else if (hasFailed && isEndingTurns) {
+            } else if (!isEndingTurns) {
+                link.addResult(turn, rounds.earliestDeadline(now), rounds.latestDelivery(now));
+            } else if (hasFailed) {
                 link.giveBack(turn); // the stop may have caused the failure, so another instance retries at once
             } else {
-                link.addResult(turn, isEndingTurns ? now : rounds.earliestDeadline(now));
+                link.addResult(turn, now, now);
             }
             metrics.count(turn, now);
             if (!turn.isMessage()) {

@@ -8,6 +8,7 @@ import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.engine.turn.observation.TracePropagator;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.slf4j.MDC;
 
@@ -53,11 +54,9 @@ public final class TurnObserver {
         return traces;
     }
 
-    /** Makes the attempt exactly once, also if a handler of observations fails. */
+    /** Makes the attempt exactly once, also if a handler of observations fails. Replaces the MDC of the calling thread. */
     void observe(RunningTurn<?> turn) {
-        MDC.put(KIND, kind);
-        MDC.put(NAME, turn.name());
-        MDC.put(TURN, turn.id());
+        MDC.setContextMap(Map.of(KIND, kind, NAME, turn.name(), TURN, turn.id()));
         try {
             Observation observation = start(turn);
             try {
@@ -74,10 +73,6 @@ public final class TurnObserver {
             if (!turn.wasAttempted()) {
                 attempt(turn, Observation.NOOP);
             }
-        } finally {
-            MDC.remove(KIND);
-            MDC.remove(NAME);
-            MDC.remove(TURN);
         }
     }
 

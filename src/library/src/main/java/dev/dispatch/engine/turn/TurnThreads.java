@@ -6,10 +6,10 @@ import java.util.Collection;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
 
 /**
  * The threads that take the turns of one kind, and their queue. Short turns share a few threads, because waking a thread costs more
@@ -21,15 +21,21 @@ final class TurnThreads {
     private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** The queue may hold this much work while all threads are busy, so that each exchange can carry more turns. */
-    private static final double QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final double QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final int MAX_QUEUED = 2_000;
+    private static final int MAX_QUEUED = 8_000;
+
+    /** Shorter turns do not block, so more threads than processors would not end them sooner. */
+    private static final long COMPUTING_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
+
+    private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
     private static final int AVERAGED_TURNS = 64;
 
     /** With each turn, the average covers this many more turns, up to {@link #AVERAGED_TURNS}. */
     private static final double WINDOW_GROWTH = 0.1;
 
-    private final Queue<RunningTurn<?>> queued = new LinkedBlockingQueue<>(); // knows its size
+    private final Queue<RunningTurn<?>> queued = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger queuedCount = new AtomicInteger();
     private final Queue<RunningTurn<?>> ended = new ConcurrentLinkedQueue<>();
     private final AtomicInteger busy = new AtomicInteger();
 
@@ -58,6 +64,7 @@ final class TurnThreads {
 
     void add(Collection<? extends RunningTurn<?>> turns) {
         queued.addAll(turns);
+        queuedCount.addAndGet(turns.size());
         if (busy.get() == 0 && !turns.isEmpty()) {
             start(1);
         }
@@ -76,18 +83,19 @@ final class TurnThreads {
     }
 
     /**
-     * Gives each long turn a thread, and doubles the number of threads if short turns would wait for long. Returns whether turns still wait
+     * Gives each long turn a thread. Doubles the number of threads if short turns would wait for long, or if no turn has ended for long. Returns whether turns still wait
      * for threads that can be added.
      */
     boolean grow(long now) {
-        int count = queued.size() - starting.get();
+        int count = queuedCount.get() - starting.get();
+        boolean isStalled = TimeUnit.MILLISECONDS.toNanos(Math.abs(now - endedAt)) > MAX_WAIT_NANOS;
+        int useful = nanosPerTurn < COMPUTING_NANOS && !isStalled ? Math.min(count, PROCESSORS - busy.get()) : count;
         if (nanosPerTurn > MAX_WAIT_NANOS) {
             start(count);
-        } else if (count * nanosPerTurn > MAX_WAIT_NANOS
-                || TimeUnit.MILLISECONDS.toNanos(Math.abs(now - endedAt)) > MAX_WAIT_NANOS) {
-            start(Math.min(Math.max(1, busy.get()), count));
+        } else if (count * nanosPerTurn > MAX_WAIT_NANOS || isStalled) {
+            start(Math.min(Math.max(1, busy.get()), useful));
         }
-        return busy.get() < limit && queued.size() > starting.get();
+        return busy.get() < limit && queuedCount.get() > starting.get();
     }
 
     /** How many turns may wait for a thread. */
@@ -111,19 +119,18 @@ final class TurnThreads {
         }
     }
 
-    private boolean run(RunningTurn<?> turn) {
-        try (PoolTicket ticket = pools.openTicket()) {
-            return turn.run(ticket);
-        }
-    }
-
     private void runQueued() {
         starting.decrementAndGet();
         RunningTurn<?> turn = null;
-        try {
+        try (PoolTicket ticket = pools.openTicket()) {
             for (turn = queued.poll(); turn != null; turn = queued.poll()) {
+                queuedCount.decrementAndGet();
                 cleaner.clear();
-                if (run(turn)) {
+                boolean hasResult = turn.run(ticket);
+                if (ticket != null) {
+                    ticket.endTurn();
+                }
+                if (hasResult) {
                     ended.add(turn);
                     if (turn.isUrgent()) {
                         wakeLoop.run();
@@ -136,6 +143,7 @@ final class TurnThreads {
             }
             busy.decrementAndGet();
             wakeLoop.run();
+            MDC.clear();
         }
     }
 }

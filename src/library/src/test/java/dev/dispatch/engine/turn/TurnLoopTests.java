@@ -42,6 +42,7 @@ import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Worker;
 import java.io.IOException;
 import java.time.Duration;
@@ -261,6 +262,28 @@ class TurnLoopTests {
         assertThat(lateness.getMin()).isNotNegative();
         assertThat(lateness.getMax()).isLessThanOrEqualTo(ExchangeRounds.MAX_SPACING_MILLIS);
         verify(client.rosters(), atMost(100)).exchange(eq(7), any(), any());
+    }
+
+    @Test
+    void resultsWaitForTheExchangeThatFetchesTheNextTurns() {
+        LoopFixture loop = new LoopFixture();
+        loop.schedule = state -> Schedule.every(Duration.ofHours(1));
+        IntStream.range(0, 150).forEach(number -> loop.enlist("Site " + number)); // a busy kind
+        loop.start();
+        loop.pass(500);
+        long start = loop.now;
+        loop.schedule = state -> Schedule.at(Instant.ofEpochMilli(start + 10));
+        loop.enlist("Ada");
+        loop.schedule = state -> Schedule.at(Instant.ofEpochMilli(start + 240));
+        loop.enlist("Bob");
+        loop.schedule = state -> Schedule.every(Duration.ofHours(1));
+
+        loop.pass(200);
+        assertThat(WorkerEntry.of(loop.ada()).attempt()).isNotNull();
+        assertThat(loop.state()).isEmpty();
+
+        loop.pass(50);
+        assertThat(loop.state()).isEqualTo("T");
     }
 
     @Test

@@ -54,10 +54,8 @@ public final class PoolLimit {
         if (lanes.isEmpty()) {
             return null;
         }
-        PoolTicket ticket = new PoolTicket(lanes, clock, () -> {
-            running.remove(Thread.currentThread());
-            endedSinceAdjustment.incrementAndGet();
-        });
+        PoolTicket ticket = new PoolTicket(
+                lanes, clock, endedSinceAdjustment::incrementAndGet, () -> running.remove(Thread.currentThread()));
         running.add(Thread.currentThread());
         return ticket;
     }

@@ -5,32 +5,43 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Leads one turn through the {@linkplain PoolGate gates} of the pools that it uses, and measures how long it waits there. The thread of the turn
- * opens and closes the ticket. Any thread may ask for the time.
+ * Leads the turns of one thread through the {@linkplain PoolGate gates} of the pools that they use, and measures how long the present turn waits
+ * there. That thread opens and closes the ticket. Any thread may ask for the time.
  */
 public final class PoolTicket implements AutoCloseable {
+    private final List<PoolGate.Lane> lanes;
     private final InstantSource clock;
-    private final List<Runnable> onClose = new ArrayList<>();
+    private final Runnable onEndedTurn;
+    private final Runnable onClose;
+    private final List<Runnable> releases = new ArrayList<>();
+    private boolean hasUsedPool;
     private boolean isWaiting;
     private long waitingSince;
     private long earlierWaitMillis;
 
-    PoolTicket(List<PoolGate.Lane> lanes, InstantSource clock, Runnable closed) {
+    PoolTicket(List<PoolGate.Lane> lanes, InstantSource clock, Runnable onEndedTurn, Runnable onClose) {
+        this.lanes = lanes;
         this.clock = clock;
-        onClose.add(closed);
+        this.onEndedTurn = onEndedTurn;
+        this.onClose = onClose;
+        watchPools();
+    }
+
+    private void watchPools() {
         for (PoolGate.Lane lane : lanes) {
-            onClose.add(lane.pool().beforeFirstUse(() -> enter(lane)));
+            releases.add(lane.pool().beforeFirstUse(() -> enter(lane)));
         }
     }
 
     private void enter(PoolGate.Lane lane) {
+        hasUsedPool = true;
         if (ApplicationPool.isInTransaction()) {
             return; // turns that hold a connection of one pool, and wait at the gate of another, could deadlock
         }
         setWaiting(true);
         try {
             lane.enter();
-            onClose.add(lane::leave);
+            releases.add(lane::leave);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while waiting for a connection", e);
@@ -50,8 +61,25 @@ public final class PoolTicket implements AutoCloseable {
         return earlierWaitMillis + (isWaiting ? Math.max(0, clock.millis() - waitingSince) : 0);
     }
 
+    /** Leaves the gates, and prepares for the next turn. After a turn that has used no pool, the hooks are still in place. */
+    public void endTurn() {
+        onEndedTurn.run();
+        if (hasUsedPool) {
+            release();
+            watchPools();
+        }
+    }
+
+    private synchronized void release() {
+        releases.forEach(Runnable::run);
+        releases.clear();
+        hasUsedPool = false;
+        earlierWaitMillis = 0;
+    }
+
     @Override
     public void close() {
-        onClose.forEach(Runnable::run);
+        onClose.run();
+        release();
     }
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -97,6 +98,7 @@ class PoolLimitTests {
                     try (PoolTicket ticket = kind.openTicket()) {
                         assertThat(ticket).isNotNull();
                         work.call();
+                        ticket.endTurn();
                     }
                     assertThat(TransactionSynchronizationManager.getResourceMap())
                             .isEmpty();
@@ -177,6 +179,33 @@ class PoolLimitTests {
         assertThat(completed).hasValue(30);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void laterTurnsOfAThreadWaitAtTheGateToo(boolean firstTurnQueries) {
+        PoolLimit kind = kind();
+        CountDownLatch firstTurns = new CountDownLatch(12);
+        for (int i = 0; i < 12; i++) {
+            Thread thread = new Thread(() -> {
+                try (PoolTicket ticket = Objects.requireNonNull(kind.openTicket())) {
+                    if (firstTurnQueries) {
+                        new JdbcTemplate(pool).execute("SELECT 1");
+                    }
+                    ticket.endTurn();
+                    firstTurns.countDown();
+                    firstTurns.await();
+                    slowQuery(pool);
+                } catch (InterruptedException e) {
+                    failures.add(e);
+                }
+            });
+            threads.add(thread);
+            thread.start();
+        }
+
+        await().until(() -> firstTurns.getCount() == 0);
+        awaitActive(pool, 8);
+    }
+
     @Test
     void kindsShareAPoolAndEachPoolCountsAlone() {
         PoolLimit reporting = kind();
@@ -236,8 +265,10 @@ class PoolLimitTests {
     }
 
     private static void endShortTurns(PoolLimit kind, int turns) {
-        for (int turn = 0; turn < turns; turn++) {
-            Objects.requireNonNull(kind.openTicket()).close();
+        try (PoolTicket ticket = Objects.requireNonNull(kind.openTicket())) {
+            for (int turn = 0; turn < turns; turn++) {
+                ticket.endTurn();
+            }
         }
     }
 
