@@ -81,9 +81,6 @@ public final class Bench implements Callable<Integer> {
         List<String> peers = options.peers();
         int repeat = options.repeat(scenarios.get(0).defaultRepeat());
         Duration window = options.window(scenarios.get(0).defaultWindow());
-        List<Path> checkouts = options.checkouts();
-        checkouts.forEach(checkout ->
-                build(checkout, new ProcessBuilder(checkout.resolve("bin/build").toString())));
         JvmOptions centerOptions = options.centerOptions(project);
 
         Ports.requireFree();
@@ -108,8 +105,7 @@ public final class Bench implements Callable<Integer> {
         List<ReportSection> sections = new ArrayList<>();
         for (Scenario scenario : scenarios) {
             progress.accept(scenario.name() + ": " + scenario.title());
-            BenchContext own = context.withRepeat(options.repeat(scenario.defaultRepeat()));
-            sections.add(checkouts.isEmpty() ? scenario.run(own) : inTurn(scenario, own, checkouts));
+            sections.add(scenario.run(context.withRepeat(options.repeat(scenario.defaultRepeat()))));
             // After each scenario, so that an interrupted run leaves a report
             Files.writeString(
                     Files.createDirectories(output).resolve("results.md"), MarkdownReport.of(environment, sections));
@@ -120,18 +116,6 @@ public final class Bench implements Callable<Integer> {
                 .flatMap(section -> section.rows().stream())
                 .noneMatch(row -> row.measurements().values().isEmpty());
         return complete ? 0 : 1;
-    }
-
-    /** Measures each checkout with a scenario, and labels the rows with its commit. */
-    private ReportSection inTurn(Scenario scenario, BenchContext context, List<Path> checkouts) {
-        List<Row> rows = new ArrayList<>();
-        for (Path checkout : checkouts) {
-            String commit = Environment.commit(checkout);
-            log(" " + commit);
-            scenario.rows(context.of(checkout, options.centerOptions(checkout)))
-                    .forEach(row -> rows.add(row.labelled("commit", commit)));
-        }
-        return scenario.report(context, rows);
     }
 
     /** Runs the command that builds a checkout, and shows its output. */

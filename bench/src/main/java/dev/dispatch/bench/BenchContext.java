@@ -45,23 +45,6 @@ record BenchContext(
         long seed) {
     static final Duration DEFAULT_WINDOW = Duration.ofSeconds(30);
 
-    /** The same for another checkout, which is not compared with the peers again. */
-    BenchContext of(Path checkout, JvmOptions options) {
-        return new BenchContext(
-                checkout,
-                output,
-                http,
-                progress,
-                sizes,
-                List.of("dispatch"),
-                repeat,
-                window,
-                options,
-                peerOptions,
-                workers,
-                seed);
-    }
-
     BenchContext withRepeat(int times) {
         return new BenchContext(
                 project,

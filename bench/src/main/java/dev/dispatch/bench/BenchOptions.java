@@ -2,7 +2,6 @@ package dev.dispatch.bench;
 
 import dev.dispatch.bench.cluster.JvmOptions;
 import dev.dispatch.bench.cluster.PeerSystem;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,14 +49,6 @@ final class BenchOptions {
 
     @Mixin
     private final WorkerOptions workers = new WorkerOptions();
-
-    @Option(
-            names = "--checkouts",
-            split = ",",
-            paramLabel = "FOLDER",
-            description =
-                    "Checkouts of Dispatch to compare, measured in this order, such as .,../before,.,../before; default: only this one.")
-    private List<Path> checkouts = new ArrayList<>();
 
     @Option(names = "--repeat", description = "Number of measurements; default: 3; 20 in restart and rolling.")
     private @Nullable Integer repeat;
@@ -126,16 +117,6 @@ final class BenchOptions {
             }
         }
         return peers;
-    }
-
-    /** The root folders of the checkouts to compare; empty for only this one. */
-    List<Path> checkouts() {
-        for (Path checkout : checkouts) {
-            if (!Files.isExecutable(checkout.resolve("bin/build"))) {
-                throw new UsageException("%s is no checkout of Dispatch".formatted(checkout));
-            }
-        }
-        return checkouts.stream().map(Path::toAbsolutePath).map(Path::normalize).toList();
     }
 
     JvmOptions centerOptions(Path project) {

@@ -47,11 +47,7 @@ abstract class Scenario {
 
     /** Runs the scenario. */
     final ReportSection run(BenchContext context) {
-        return report(context, rows(context));
-    }
-
-    final ReportSection report(BenchContext context, List<Row> rows) {
-        return new ReportSection(name, title, columns, rows, notes(context));
+        return new ReportSection(name, title, columns, rows(context), notes(context));
     }
 
     /** Measures the rows. A failed measurement is a row with a note. */

@@ -32,7 +32,6 @@ class CommandLineTests {
         "workers --shapes=every:0, has no workload 0",
         "workers --shapes=every:3, has no workload 3",
         "workers --warm-up=long, is no duration",
-        "--checkouts=/, is no checkout of Dispatch",
         "--window=soon, is no duration",
         "--nonsense, --nonsense",
     })
