@@ -25,7 +25,7 @@ final class BenchOptions {
             arity = "0..*",
             paramLabel = "SCENARIO",
             description =
-                    "Scenarios to run: start, idle, steady, create, failover, store, read or live; default: all of these. Or workers, faults, restart or rolling; one row of rolling is rolling-upgrade, rolling-restart or rolling-drain.")
+                    "Scenarios to run: start, idle, steady, create, failover, store, read or live; default: all of these. Or workers, footprint, faults, restart or rolling; one row of rolling is rolling-upgrade, rolling-restart or rolling-drain.")
     private List<String> names = new ArrayList<>();
 
     @Option(
@@ -56,7 +56,7 @@ final class BenchOptions {
     @Option(
             names = "--window",
             description =
-                    "Length of a measurement; default: 30s; 10s in workers. Warm-ups scale with it, except in workers.")
+                    "Length of a measurement; default: 30s; 10s in workers; 3s in footprint. Warm-ups scale with it, except in workers.")
     private @Nullable Duration window;
 
     @Option(

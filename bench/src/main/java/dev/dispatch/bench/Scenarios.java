@@ -25,6 +25,7 @@ final class Scenarios {
     /** Those that run only if they are named. */
     private static final List<Scenario> SPECIAL = List.of(
             new FaultScenario(),
+            new FootprintScenario(),
             new RestartScenario(),
             new RollingScenario("rolling", Change.values()),
             new RollingScenario("rolling-upgrade", Change.UPGRADE),

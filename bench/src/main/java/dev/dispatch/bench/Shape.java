@@ -8,6 +8,7 @@ import static dev.dispatch.bench.workers.Workload.Pace.OWN_PAUSE;
 import dev.dispatch.bench.workers.Workload;
 import dev.dispatch.bench.workers.Workload.Calls;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A table of {@code bench/run workers}, with a cold and a warm row for each workload and peer.
@@ -28,6 +29,13 @@ record Shape(
     private static final String HANDOVER = "turns latest stop join";
     private static final String DURABLE_PEERS = "dispatch await-store stored db-scheduler";
     private static final String ONE_TIME_PEERS = "dispatch await-store stored db-scheduler dbos";
+    private static final String ON_NETWORK = "roundTrip turns p50 p99 callP50 callP99 failed cores database compilers";
+    private static final String NETWORK =
+            "Each instance and the database have a host of their own. One direction between two hosts takes the whole delay."
+                    + " Times count from the time at which a call was due. The cores do not include the programs that delay packets.";
+
+    private static final Workload JOBS = new Workload(0, ONCE, Calls.ENLIST).withRate(100);
+    private static final Workload CALLS = new Workload(10_000, ASLEEP, Calls.CALL).withRate(100);
 
     static final List<Shape> ALL = List.of(
             withStore(
@@ -44,16 +52,18 @@ record Shape(
                     new Workload(0, ONCE, Calls.ENLIST)),
             withStore(
                     "on-commit",
-                    "The same, but each caller enlists in a transaction of Spring, which has no other statement.",
+                    "The same, but each caller enlists in a transaction of Spring, which has no other statement. The second workload has a fixed rate:"
+                            + " 80 % of the turns that warm db-scheduler takes with 32 callers. Its lateness counts from the time at which a call was due.",
                     "dispatch stored db-scheduler",
                     TURNS + " calls failed",
-                    new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT)),
+                    new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT),
+                    new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT).withRate(Workload.BELOW_DB_SCHEDULER)),
             withStore(
                     "now-and-then",
-                    "Ten workers are enlisted each second, and each finishes in its first turn. Lateness counts from the call of enlist.",
+                    "Ten workers are enlisted each second, and each finishes in its first turn. Lateness counts from the time at which the call was due.",
                     ONE_TIME_PEERS,
                     "turns p50 p99 latest callP50 failed",
-                    new Workload(0, ONCE, Calls.ENLIST_NOW_AND_THEN)),
+                    new Workload(0, ONCE, Calls.ENLIST).withRate(10)),
             withStore(
                     "rest", "No turn is due.", DURABLE_PEERS, "cores database compilers", new Workload(1_000, ASLEEP)),
             inMemory(
@@ -62,7 +72,14 @@ record Shape(
                     "dispatch",
                     TURNS,
                     new Workload(200_000, EVERY),
-                    new Workload(600_000, EVERY)),
+                    new Workload(600_000, EVERY),
+                    new Workload(1_000_000, EVERY)),
+            inMemory(
+                    "every-actuator",
+                    "Many workers in an application with Actuator and Prometheus, which observe each turn. A scrape counts as a call.",
+                    "dispatch",
+                    TURNS + " callP50 failed",
+                    new Workload(200_000, EVERY, Calls.SCRAPE).withRate(1)),
             withStore(
                     "every-postgresql",
                     "Many workers that share their deadlines.",
@@ -82,8 +99,8 @@ record Shape(
                     "Each instance renders its metrics for Prometheus about once a second. A scrape counts as a call.",
                     "dispatch",
                     "calls callP50 callP99 failed cores compilers",
-                    new Workload(1_000, ASLEEP, Calls.SCRAPE),
-                    new Workload(1_000_000, ASLEEP, Calls.SCRAPE)),
+                    new Workload(1_000, ASLEEP, Calls.SCRAPE).withRate(3),
+                    new Workload(1_000_000, ASLEEP, Calls.SCRAPE).withRate(3)),
             withStore(
                     "messages",
                     "Callers send to one random worker after the other. A handled message counts as a turn. At most 9,000 wait.",
@@ -91,6 +108,28 @@ record Shape(
                     MESSAGES,
                     new Workload(10_000, ASLEEP, Calls.SEND),
                     new Workload(10_000, ASLEEP, Calls.CALL)),
+            withStore(
+                    "network-jobs",
+                    "One-time jobs at a fixed rate. " + NETWORK,
+                    "dispatch db-scheduler",
+                    ON_NETWORK,
+                    JOBS.withRoundTrip(1),
+                    JOBS.withRoundTrip(5)),
+            withStore(
+                    "network-calls",
+                    "Calls of random workers at a fixed rate. " + NETWORK,
+                    "dispatch",
+                    ON_NETWORK,
+                    CALLS.withRoundTrip(1),
+                    CALLS.withRoundTrip(5)),
+            withStore(
+                    "growth",
+                    "The same load on 1, 2, 3 and 5 instances. A handled message counts as a turn.",
+                    "dispatch",
+                    "turns cpu cores database compilers p99 callP50 failed",
+                    Stream.of(new Workload(100_000, EVERY), CALLS.withRate(200))
+                            .flatMap(workload -> Stream.of(1, 2, 3, 5).map(workload::withInstances))
+                            .toArray(Workload[]::new)),
             inMemory(
                     "heap-asleep",
                     "The heap of sleeping workers with four fields, with their backups.",

@@ -2,6 +2,7 @@ package dev.dispatch.bench;
 
 import dev.dispatch.bench.cluster.BenchException;
 import dev.dispatch.bench.cluster.DispatchCenters;
+import dev.dispatch.bench.cluster.Machine;
 import dev.dispatch.bench.cluster.Node;
 import dev.dispatch.bench.cluster.Ports;
 import dev.dispatch.bench.cluster.Wait;
@@ -54,7 +55,7 @@ final class StartScenario extends Scenario {
         Ports.requireFree();
         Path log = context.logs().resolve("start.log");
         long start = System.nanoTime();
-        try (Node node = Node.start(command, Ports.http(0), process, log)) {
+        try (Node node = Node.start(command, Machine.LOOPBACK, Ports.http(0), process, log)) {
             boolean ready = Wait.isTrueWithin(LIMIT, INTERVAL, () -> {
                 node.requireAlive();
                 return isReady.test(node);

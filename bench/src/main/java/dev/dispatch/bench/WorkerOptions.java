@@ -1,5 +1,6 @@
 package dev.dispatch.bench;
 
+import dev.dispatch.bench.workers.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of the scenarios that measure an application's workers. */
@@ -29,7 +31,7 @@ final class WorkerOptions {
             names = "--dispatch",
             paramLabel = "NAME=CLASSPATH",
             description =
-                    "A build of Dispatch with its libraries, for workers and restart. Repeat it to compare builds, such as"
+                    "A build of Dispatch with its libraries, for workers, footprint and restart. Repeat it to compare builds, such as"
                             + " --dispatch 'now=src/library/target/*:target/center/lib/*'"
                             + " --dispatch 'before=../before/src/library/target/*:../before/target/center/lib/*'; default: the first of these.")
     private Map<String, String> builds = new LinkedHashMap<>();
@@ -45,11 +47,21 @@ final class WorkerOptions {
     private Duration warmUp = Duration.ofSeconds(60);
 
     @Option(
+            names = "--rate",
+            paramLabel = "CALLS",
+            description =
+                    "Calls a second of each workload that has callers, or 0 for as many as they can make; default: that of the workload.")
+    private @Nullable Integer rate;
+
+    @Option(
             names = "--profile",
             description = "Record the warm windows of workers with JFR, into the folder of the logs.")
     private boolean isProfiled;
 
     List<Shape> shapes() {
+        if (rate != null && rate < 0) {
+            throw new UsageException("--rate must be at least 0, but is " + rate);
+        }
         return shapes.isEmpty()
                 ? Shape.ALL
                 : shapes.stream().map(WorkerOptions::shape).toList();
@@ -71,6 +83,10 @@ final class WorkerOptions {
     Map<String, String> builds(Path project) {
         String own = project + "/src/library/target/*:" + project + "/target/center/lib/*";
         return builds.isEmpty() ? Map.of(Environment.commit(project), own) : builds;
+    }
+
+    Workload withRate(Workload workload) {
+        return rate == null ? workload : workload.withRate(rate);
     }
 
     Duration cold() {

@@ -1,18 +1,20 @@
 package dev.dispatch.bench;
 
+import dev.dispatch.bench.cluster.BenchException;
 import dev.dispatch.bench.cluster.Cluster;
 import dev.dispatch.bench.cluster.Http;
 import dev.dispatch.bench.cluster.Node;
 import dev.dispatch.bench.cluster.Wait;
 import dev.dispatch.bench.workers.Figures;
 import dev.dispatch.bench.workers.Workload;
+import dev.dispatch.bench.workers.Workload.Pace;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.DoubleSupplier;
 import org.HdrHistogram.Histogram;
 
-/** Steers and measures the three instances that run a {@link Workload}. */
+/** Steers and measures the instances that run a {@link Workload}. */
 final class WorkersCluster {
 
     private static final int BATCH = 2_000;
@@ -21,6 +23,11 @@ final class WorkersCluster {
     private static final Duration ROUND = Duration.ofSeconds(8);
 
     private static final Duration STOP_LIMIT = Duration.ofSeconds(90);
+
+    /** A backlog has ended if no turn begins for this time. */
+    private static final Duration QUIET = Duration.ofSeconds(1);
+
+    private static final Duration PING_INTERVAL = Duration.ofMillis(100);
 
     private final Cluster cluster;
     private final Workload workload;
@@ -61,8 +68,21 @@ final class WorkersCluster {
         Duration settling = Collections.min(List.of(ROUND, length.dividedBy(2)));
         ask(cluster.nodes(), "/hurry");
         Wait.sleep(length.minus(settling));
+        if (workload.hasRate() && workload.pace() != Pace.EVERY) {
+            drain();
+        }
         ask(cluster.nodes(), "/settle");
         Wait.sleep(settling);
+    }
+
+    /** Lets the system finish the backlog of the warm-up, which would otherwise count as lateness at the fixed rate. */
+    private void drain() {
+        ask(cluster.nodes(), "/pause");
+        if (!Wait.isTrueWithin(
+                STOP_LIMIT, QUIET, () -> figures(cluster.nodes()).lateness().getTotalCount() == 0)) {
+            throw new BenchException(
+                    "the backlog of the warm-up has not ended within %d s".formatted(STOP_LIMIT.toSeconds()));
+        }
     }
 
     /** Stops the next instance gracefully and starts it again. Measures the latest turn of each step. */
@@ -86,13 +106,14 @@ final class WorkersCluster {
         Usage before = Usage.of(cluster, database);
         ask(cluster.nodes(), "/figures"); // resets them
         long start = System.nanoTime();
-        Wait.sleep(length);
+        Histogram roundTrips = pingUntil(start + length.toNanos());
         Figures figures = figures(cluster.nodes());
         double seconds = (System.nanoTime() - start) / 1e9;
         Usage cores = Usage.of(cluster, database).coresSince(before);
         double busy = cores.instances() - cores.compilers() + cores.database();
         double turns = figures.lateness().getTotalCount();
         return new Measurements()
+                .with("roundTrip", millis(roundTrips, 50))
                 .with("turns", turns / seconds)
                 .with("cpu", busy * seconds / turns * 1e6)
                 .with("calls", figures.calls().getTotalCount() / seconds)
@@ -105,6 +126,17 @@ final class WorkersCluster {
                 .with("cores", busy)
                 .with("database", cores.database())
                 .with("compilers", cores.compilers());
+    }
+
+    /** Waits until a time of {@link System#nanoTime()}. On a network, measures the round trips from the database to the instances. */
+    private Histogram pingUntil(long end) {
+        Histogram micros = new Histogram(3);
+        while (workload.roundTripMillis() > 0 && end - System.nanoTime() > PING_INTERVAL.toNanos()) {
+            Wait.sleep(PING_INTERVAL);
+            micros.recordValue(cluster.node(micros.getTotalCount()).ping().toNanos() / 1_000);
+        }
+        Wait.sleepUntil(end);
+        return micros;
     }
 
     private static double millis(Histogram micros, double percentile) {

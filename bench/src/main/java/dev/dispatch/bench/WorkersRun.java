@@ -1,29 +1,44 @@
 package dev.dispatch.bench;
 
+import dev.dispatch.bench.cluster.BenchException;
 import dev.dispatch.bench.cluster.Cluster;
+import dev.dispatch.bench.cluster.Machine;
 import dev.dispatch.bench.cluster.Node;
 import dev.dispatch.bench.cluster.PeerSystem;
 import dev.dispatch.bench.cluster.PostgresqlStore;
 import dev.dispatch.bench.cluster.RestateServer;
 import dev.dispatch.bench.workers.DbSchedulerSystem;
 import dev.dispatch.bench.workers.Workload;
+import dev.dispatch.testing.Network;
+import dev.dispatch.testing.Network.Host;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
-/** Runs one workload on three new instances of a peer, with a new store. */
+/** Runs one workload on new instances of a peer, with a new store. */
 record WorkersRun(BenchContext context, Shape shape, Workload workload, Peer peer, String build) {
+
+    /** Each network has its own subnet, because the kernel removes the interface of the last one only after a while. */
+    private static final AtomicInteger subnets = new AtomicInteger();
 
     /** Returns a cold and a warm row. The size of the heap has only one row, and so has a run that fails while it is cold. */
     List<Row> rows(PeerSystem system) {
         return context.attemptAll(labels("–"), () -> {
-            if (!shape.hasStore()) {
-                return withoutStore(system);
+            if (workload.roundTripMillis() > 0) {
+                return onNetwork(system);
             }
-            return peer == Peer.RESTATE ? onRestate(system) : onPostgresql(system);
+            PeerSystem local = system.on(Collections.nCopies(workload.instances(), Machine.LOOPBACK));
+            if (!shape.hasStore()) {
+                return withoutStore(local);
+            }
+            return peer == Peer.RESTATE ? onRestate(local) : onPostgresql(local, Machine.LOOPBACK.address());
         });
     }
 
@@ -41,13 +56,31 @@ record WorkersRun(BenchContext context, Shape shape, Workload workload, Peer pee
         }
     }
 
-    private List<Row> onPostgresql(PeerSystem system) {
-        try (PostgresqlStore database = new PostgresqlStore(context.logs())) {
+    /** Each instance has a host of its own. The database shares that of the benchmark. */
+    private List<Row> onNetwork(PeerSystem system) {
+        try (Network network = new Network(subnets.incrementAndGet())) {
+            network.connectThisProcess();
+            List<Host> hosts = new ArrayList<>();
+            while (hosts.size() < workload.instances()) {
+                hosts.add(network.add());
+            }
+            network.delay(hosts, workload.roundTripMillis());
+            List<Machine> machines = hosts.stream()
+                    .map(host -> new Machine(host.address(), host.launcher()))
+                    .toList();
+            return onPostgresql(system.on(machines), network.addressOfThisProcess());
+        } catch (IOException e) {
+            throw new BenchException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private List<Row> onPostgresql(PeerSystem system, String address) {
+        try (PostgresqlStore database = new PostgresqlStore(context.logs(), address)) {
             database.empty();
             if (peer == Peer.DB_SCHEDULER) {
                 database.execute(DbSchedulerSystem.SCHEMA);
             }
-            try (Cluster cluster = context.start(system.with("--database", PostgresqlStore.URL_WITH_USER))) {
+            try (Cluster cluster = context.start(system.with("--database", database.urlWithUser()))) {
                 return measure(cluster, database::cpuSeconds);
             }
         }

@@ -12,6 +12,7 @@ import java.util.Map;
 final class WorkersScenario extends Scenario {
 
     private static final List<Column> COLUMNS = List.of(
+            new Column("roundTrip", "measured round trip ms", 2),
             new Column("turns", "turns/s", 0),
             new Column("cpu", "CPU µs per turn", 1),
             new Column("calls", "calls/s", 0),
@@ -31,6 +32,8 @@ final class WorkersScenario extends Scenario {
 
     /** A compiler thread that ends would take its time out of /proc, and most full collections would leave some garbage. */
     private static final String MEASURABLE = "-XX:-UseDynamicNumberOfCompilerThreads -XX:MarkSweepAlwaysCompactCount=1";
+
+    private static final double SHARE_OF_DB_SCHEDULER = 0.8;
 
     private final Shape shape;
 
@@ -72,31 +75,42 @@ final class WorkersScenario extends Scenario {
 
     @Override
     List<Row> rows(BenchContext context) {
-        Map<String, String> builds = context.workers().builds(context.project());
         List<Row> rows = new ArrayList<>();
         for (Workload workload : workloads(context)) {
+            if (workload.rate() == Workload.BELOW_DB_SCHEDULER) {
+                measure(context, workload.withRate(Workload.FULL_LOAD), Peer.DB_SCHEDULER, rows);
+                Double finished =
+                        rows.get(rows.size() - 1).measurements().values().get("turns");
+                if (finished == null) { // its row says why
+                    continue;
+                }
+                workload = workload.withRate(Math.max(1, (int) (SHARE_OF_DB_SCHEDULER * finished)));
+            }
             for (String name : context.peers(shape.peers())) {
-                Peer peer = Peer.named(name);
-                (peer.isDispatch() ? builds : Map.of("–", "")).forEach((build, classPath) -> {
-                    JvmOptions options = JvmOptions.of(String.join(
-                            " ",
-                            MEASURABLE,
-                            peer.jvmOptions(),
-                            context.centerOptions().toString()));
-                    String logName = String.join("-", shape.name(), "" + (rows.size() + 1), name);
-                    PeerSystem system = PeerSystem.ofWorkers(logName, workload, classPath, options)
-                            .with("--system", name);
-                    rows.addAll(new WorkersRun(context, shape, workload, peer, build).rows(system));
-                });
+                measure(context, workload, Peer.named(name), rows);
             }
         }
         return rows;
+    }
+
+    /** Adds the rows of each build of a peer. */
+    private void measure(BenchContext context, Workload workload, Peer peer, List<Row> rows) {
+        Map<String, String> builds = peer.isDispatch() ? context.workers().builds(context.project()) : Map.of("–", "");
+        JvmOptions options = JvmOptions.of(String.join(
+                " ", MEASURABLE, peer.jvmOptions(), context.centerOptions().toString()));
+        builds.forEach((build, classPath) -> {
+            String logName = String.join("-", shape.name(), "" + (rows.size() + 1), peer.toString());
+            PeerSystem system =
+                    PeerSystem.ofWorkers(logName, workload, classPath, options).with("--system", peer.toString());
+            rows.addAll(new WorkersRun(context, shape, workload, peer, build).rows(system));
+        });
     }
 
     private List<Workload> workloads(BenchContext context) {
         return shape.workloads().stream()
                 .flatMap(workload -> context.sizes(List.of(new Size(workload.workers()))).stream()
                         .map(size -> workload.withWorkers((int) size.heroes())))
+                .map(context.workers()::withRate)
                 .distinct()
                 .toList();
     }

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Three processes of one system under test. {@code close()} kills them. */
+/** The processes of one system under test. {@code close()} kills them. */
 public final class Cluster implements AutoCloseable {
-    /** The number of processes. */
+    /** The usual number of processes. */
     public static final int NODES = 3;
 
     /** The time between two turns of a hero, in every system under test. */
@@ -33,14 +33,13 @@ public final class Cluster implements AutoCloseable {
         Cluster cluster = new Cluster(system, http, logs);
         try {
             long start = System.nanoTime();
-            for (int node = 0; node < NODES; node++) {
+            for (int node = 0; node < system.machines().size(); node++) {
                 cluster.nodes.add(cluster.startNode(node));
             }
             for (Node node : cluster.nodes) {
                 cluster.awaitReady(node);
             }
-            progress.accept("  %s: three processes ready after %.1f s"
-                    .formatted(system.name(), (System.nanoTime() - start) / 1e9));
+            progress.accept("  %s: ready after %.1f s".formatted(system.name(), (System.nanoTime() - start) / 1e9));
             return cluster;
         } catch (RuntimeException e) {
             cluster.close();
@@ -50,7 +49,8 @@ public final class Cluster implements AutoCloseable {
 
     private Node startNode(int node) {
         String name = system.name() + "-" + (node + 1);
-        return Node.start(name, Ports.http(node), system.process(node), logs.resolve(name + ".log"));
+        return Node.start(
+                name, system.machines().get(node), Ports.http(node), system.process(node), logs.resolve(name + ".log"));
     }
 
     /** Restarts a process that has ended, without waiting until it is ready. */
@@ -86,7 +86,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Assigns calls to processes in round-robin order. */
     public Node node(long call) {
-        return nodes.get((int) (call % NODES));
+        return nodes.get((int) (call % nodes.size()));
     }
 
     /** All processes except one. */

@@ -2,6 +2,7 @@ package dev.dispatch.bench.cluster;
 
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +15,8 @@ import java.util.stream.Stream;
 
 /** A measured process. It is killed when this JVM exits. */
 public final class Node implements AutoCloseable {
-    private static final String LOOPBACK = "127.0.0.1";
     private static final int LAST_LINES = 5;
+    private static final int PING_LIMIT_MILLIS = 5_000;
 
     private final String name;
     private final String host;
@@ -34,9 +35,9 @@ public final class Node implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
-    /** Starts a process that serves HTTP on a port of this host, and writes its output to a log file. */
-    public static Node start(String name, int port, ProcessBuilder builder, Path log) {
-        return start(name, LOOPBACK, port, builder, log, Redirect.to(log.toFile()));
+    /** Starts a process that serves HTTP on a port of a machine, and writes its output to a log file. */
+    public static Node start(String name, Machine machine, int port, ProcessBuilder builder, Path log) {
+        return start(name, machine.address(), port, builder, log, Redirect.to(log.toFile()));
     }
 
     /** Starts a process that serves HTTP at an address, and appends its output to a log file. */
@@ -64,6 +65,20 @@ public final class Node implements AutoCloseable {
     /** The URI of a path on this process. */
     public URI uri(String path) {
         return URI.create("http://%s:%d%s".formatted(host, port, path));
+    }
+
+    /** Measures one round trip to the machine of this process. */
+    public Duration ping() {
+        try {
+            InetAddress address = InetAddress.getByName(host);
+            long start = System.nanoTime();
+            if (!address.isReachable(PING_LIMIT_MILLIS)) {
+                throw new BenchException("%s does not answer a ping".formatted(host));
+            }
+            return Duration.ofNanos(System.nanoTime() - start);
+        } catch (IOException e) {
+            throw new BenchException("cannot ping %s: %s".formatted(host, e.getMessage()), e);
+        }
     }
 
     public String name() {
@@ -102,6 +117,11 @@ public final class Node implements AutoCloseable {
     public long residentBytes() {
         requireAlive();
         return ProcessMetrics.residentBytes(process.pid());
+    }
+
+    public long threads() {
+        requireAlive();
+        return ProcessMetrics.threads(process.pid());
     }
 
     /** Runs a full collection in the process and returns the used heap after it. */

@@ -6,6 +6,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -20,8 +21,15 @@ import tools.jackson.databind.json.JsonMapper;
  * @param mainClass of each process
  * @param arguments in addition to the common ones
  * @param jvmOptions of each process
+ * @param machines of the processes
  */
-public record PeerSystem(String name, String classPath, String mainClass, List<String> arguments, JvmOptions jvmOptions)
+public record PeerSystem(
+        String name,
+        String classPath,
+        String mainClass,
+        List<String> arguments,
+        JvmOptions jvmOptions,
+        List<Machine> machines)
         implements SystemUnderTest {
 
     /** The names of the peers that superheroes are compared with. */
@@ -36,6 +44,10 @@ public record PeerSystem(String name, String classPath, String mainClass, List<S
     // On one or two processors, CompletableFuture starts a thread per async task unless the common pool has two threads
     private static final JvmOptions POOL_OPTIONS =
             JvmOptions.of("-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
+
+    private PeerSystem(String name, String classPath, String mainClass, List<String> arguments, JvmOptions jvmOptions) {
+        this(name, classPath, mainClass, arguments, jvmOptions, Collections.nCopies(Cluster.NODES, Machine.LOOPBACK));
+    }
 
     /** The peer with one of the {@link #NAMES}. */
     public static PeerSystem of(String name, JvmOptions jvmOptions) {
@@ -56,12 +68,18 @@ public record PeerSystem(String name, String classPath, String mainClass, List<S
                 classPath,
                 mainClass,
                 Stream.concat(arguments.stream(), Stream.of(more)).toList(),
-                jvmOptions);
+                jvmOptions,
+                machines);
+    }
+
+    /** The same with one process on each of these machines. */
+    public PeerSystem on(List<Machine> others) {
+        return new PeerSystem(name, classPath, mainClass, arguments, jvmOptions, others);
     }
 
     @Override
     public ProcessBuilder process(int node) {
-        List<String> command = new ArrayList<>();
+        List<String> command = new ArrayList<>(machines.get(node).launcher());
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(HAZELCAST_OPTIONS.options());
         if (Runtime.version().feature() >= 24) {
@@ -81,7 +99,9 @@ public record PeerSystem(String name, String classPath, String mainClass, List<S
                 mainClass));
         command.addAll(List.of("--http-port", Integer.toString(Ports.http(node))));
         command.addAll(List.of("--cluster-port", Integer.toString(Ports.cluster(node))));
-        command.addAll(List.of("--members", Ports.clusterPorts()));
+        command.addAll(List.of("--members", Ports.clusterPorts(machines.size())));
+        command.addAll(
+                List.of("--hosts", machines.stream().map(Machine::address).collect(Collectors.joining(","))));
         command.addAll(arguments);
         return SystemUnderTest.process(Map.of(), command.toArray(String[]::new));
     }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 public final class Ports {
     private static final int FIRST_HTTP = 4900;
     private static final int FIRST_CLUSTER = 4910;
-    private static final int CHECKED_CLUSTER_PORTS = 5;
+    private static final int MAX_NODES = 5;
 
     private Ports() {}
 
@@ -21,15 +21,14 @@ public final class Ports {
         return FIRST_HTTP + node;
     }
 
-    static int cluster(int node) {
+    /** The cluster port of a process. */
+    public static int cluster(int node) {
         return FIRST_CLUSTER + node;
     }
 
     /** The cluster ports of all processes, separated by commas. */
-    static String clusterPorts() {
-        return IntStream.range(0, Cluster.NODES)
-                .mapToObj(node -> "" + cluster(node))
-                .collect(Collectors.joining(","));
+    static String clusterPorts(int nodes) {
+        return IntStream.range(0, nodes).mapToObj(node -> "" + cluster(node)).collect(Collectors.joining(","));
     }
 
     /**
@@ -39,8 +38,8 @@ public final class Ports {
      */
     public static void requireFree() {
         requireFree(Stream.concat(
-                        IntStream.range(FIRST_HTTP, FIRST_HTTP + Cluster.NODES).boxed(),
-                        IntStream.range(FIRST_CLUSTER, FIRST_CLUSTER + CHECKED_CLUSTER_PORTS)
+                        IntStream.range(FIRST_HTTP, FIRST_HTTP + MAX_NODES).boxed(),
+                        IntStream.range(FIRST_CLUSTER, FIRST_CLUSTER + MAX_NODES)
                                 .boxed())
                 .toList());
     }

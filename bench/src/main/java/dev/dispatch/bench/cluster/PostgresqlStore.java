@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PostgreSQL with its default settings, from Debian's package {@code postgresql}: a server of its own on loopback, with its data in a
+ * PostgreSQL with its default settings, from Debian's package {@code postgresql}: a server of its own, with its data in a
  * new folder for each measurement. {@code close()} stops it.
  */
 public final class PostgresqlStore implements HeroStore {
@@ -22,13 +22,18 @@ public final class PostgresqlStore implements HeroStore {
     private static final String USER = "dispatch";
     private static final boolean ROOT = System.getProperty("user.name").equals("root");
 
-    public static final String URL_WITH_USER = "jdbc:postgresql://127.0.0.1:%d/postgres?user=%s".formatted(PORT, USER);
-
+    private final String address;
     private final File output;
     private @Nullable Path folder;
 
-    /** A server whose messages go to a folder. */
+    /** A server on loopback, whose messages go to a folder. */
     public PostgresqlStore(Path logs) {
+        this(logs, Machine.LOOPBACK.address());
+    }
+
+    /** A server at an address of this process. It trusts everybody in that subnet. */
+    public PostgresqlStore(Path logs, String address) {
+        this.address = address;
         output = logs.resolve("postgresql.log").toFile();
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(this::close)); // the server is no child, and would outlive Ctrl-C
@@ -57,14 +62,27 @@ public final class PostgresqlStore implements HeroStore {
             run(List.of("chown", "postgres", created.toString()));
         }
         run(command(created, "initdb", "-A", "trust", "-U", USER, "-E", "UTF8", "--locale=C.UTF-8"));
-        String options = "-c listen_addresses=127.0.0.1 -c unix_socket_directories= -p " + PORT;
+        trustSubnet(created);
+        String options = "-c listen_addresses=%s -c unix_socket_directories= -p %d".formatted(address, PORT);
         run(command(
                 created, "pg_ctl", "start", "-w", "-l", created.resolve("log").toString(), "-o", options));
-        return Map.of(
-                "DISPATCH_STORE_URL",
-                "jdbc:postgresql://127.0.0.1:%d/postgres".formatted(PORT),
-                "DISPATCH_STORE_USERNAME",
-                USER);
+        return Map.of("DISPATCH_STORE_URL", url(), "DISPATCH_STORE_USERNAME", USER);
+    }
+
+    private static void trustSubnet(Path folder) {
+        try {
+            Files.writeString(folder.resolve("data/pg_hba.conf"), "host all all samenet trust\n");
+        } catch (IOException e) {
+            throw new BenchException("cannot configure PostgreSQL in " + folder, e);
+        }
+    }
+
+    private String url() {
+        return "jdbc:postgresql://%s:%d/postgres".formatted(address, PORT);
+    }
+
+    public String urlWithUser() {
+        return url() + "?user=" + USER;
     }
 
     /** Processor time of the server, with all its processes. */
@@ -85,7 +103,7 @@ public final class PostgresqlStore implements HeroStore {
     public void execute(String statements) {
         run(List.of(
                 binaries().resolve("psql").toString(),
-                "postgresql://%s@127.0.0.1:%d/postgres".formatted(USER, PORT),
+                "postgresql://%s@%s:%d/postgres".formatted(USER, address, PORT),
                 "-v",
                 "ON_ERROR_STOP=1",
                 "-c",

@@ -57,12 +57,20 @@ final class ProcessMetrics {
     }
 
     static long residentBytes(long pid) {
+        return status(pid, "VmRSS") * 1024;
+    }
+
+    static long threads(long pid) {
+        return status(pid, "Threads");
+    }
+
+    private static long status(long pid, String key) {
         return read(pid, "status")
                 .lines()
-                .filter(line -> line.startsWith("VmRSS:"))
-                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) * 1024)
+                .filter(line -> line.startsWith(key + ":"))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
                 .findFirst()
-                .orElseThrow(() -> new BenchException("process %d has no memory: it has ended".formatted(pid)));
+                .orElseThrow(() -> new BenchException("process %d has no %s: it has ended".formatted(pid, key)));
     }
 
     /** Runs a full collection and returns the used heap after it. */

@@ -69,7 +69,7 @@ public final class RestateServer implements AutoCloseable {
         } catch (IOException e) {
             throw new BenchException("cannot create a folder for Restate", e);
         }
-        server = Node.start("restate-server", ADMIN_PORT, command.directory(folder.toFile()), log);
+        server = Node.start("restate-server", Machine.LOOPBACK, ADMIN_PORT, command.directory(folder.toFile()), log);
     }
 
     static Path program(String searchPath) {

@@ -1,6 +1,8 @@
 package dev.dispatch.bench.cluster;
 
 import java.net.http.HttpRequest;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 
 /** A system that the benchmark measures: how to start its processes, and how to query them. */
@@ -8,6 +10,11 @@ public sealed interface SystemUnderTest permits DispatchCenters, PeerSystem {
 
     /** The name on the command line and in the results. */
     String name();
+
+    /** The machine of each process. */
+    default List<Machine> machines() {
+        return Collections.nCopies(Cluster.NODES, Machine.LOOPBACK);
+    }
 
     /** The command that starts one process of the cluster. */
     ProcessBuilder process(int node);

@@ -4,8 +4,6 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
@@ -26,8 +24,7 @@ public final class PeerServer {
     }
 
     public static PeerServer create(PeerOptions options, PeerMember member, TurnMetrics metrics) throws IOException {
-        HttpServer http =
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), options.httpPort()), 0);
+        HttpServer http = HttpServer.create(options.httpAddress(), 0);
         http.setExecutor(Executors.newFixedThreadPool(THREADS));
         PeerServer server = new PeerServer(http, member);
         http.createContext("/ready", exchange -> respond(exchange, server.ready()));

@@ -1,10 +1,8 @@
 package dev.dispatch.bench.workers;
 
 import dev.dispatch.bench.cluster.Cluster;
-import dev.dispatch.bench.cluster.Wait;
 import dev.dispatch.bench.peer.PeerMember;
 import dev.dispatch.bench.workers.Workload.Pace;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Semaphore;
@@ -29,6 +27,7 @@ final class Application {
     private final Recorder calls = new Recorder(Figures.DIGITS);
     private final AtomicLong failedCalls = new AtomicLong();
     private final Semaphore ahead = new Semaphore(MAX_AHEAD);
+    private final Arrivals arrivals = new Arrivals();
     private volatile int speed = 1;
 
     Application(Workload workload) {
@@ -39,8 +38,7 @@ final class Application {
         return workload;
     }
 
-    Device firstState(String name) {
-        Instant now = Instant.now();
+    Device firstState(String name, Instant now) {
         return Device.of(name, workload.pace() == Pace.ASLEEP ? now.plus(1, ChronoUnit.DAYS) : now);
     }
 
@@ -67,14 +65,15 @@ final class Application {
 
     /** Handles a message, which counts as a turn that was due when the message was sent. */
     Device receive(Device device, Instant sentAt) {
-        lateness.recordValue(Math.max(0, ChronoUnit.MICROS.between(sentAt, Instant.now())));
+        lateness.recordValue(microsSince(sentAt));
         ahead.release();
         return device.checked(device.dueAt());
     }
 
     /** Starts the callers of an instance. */
     void start(WorkerSystem system, int instance) {
-        for (int caller = instance; caller < workload.calls().callers; caller += Cluster.NODES) {
+        settle();
+        for (int caller = instance; caller < workload.callers(); caller += workload.instances()) {
             String name = "caller-" + caller;
             new Thread(() -> callForever(system, name), name).start();
         }
@@ -83,26 +82,37 @@ final class Application {
     /** Runs a light load ten times as fast until {@link #settle}. */
     void hurry() {
         speed = workload.workers() <= LIGHT_LOAD || workload.pace() == Pace.ASLEEP ? HURRY : 1;
+        restartCalls(speed);
+    }
+
+    /** Stops calls that have a rate until {@link #settle}. */
+    void pause() {
+        restartCalls(0);
     }
 
     void settle() {
         speed = 1;
+        restartCalls(1);
+    }
+
+    private void restartCalls(int factor) {
+        if (workload.hasRate()) {
+            arrivals.restart((double) factor * workload.rate() / workload.instances());
+            ahead.drainPermits();
+            ahead.release(MAX_AHEAD);
+        }
     }
 
     private void callForever(WorkerSystem system, String caller) {
-        ThreadLocalRandom random = ThreadLocalRandom.current();
         for (long call = 0; ; call++) {
-            if (workload.calls().pauseMillis > 0) {
-                // Random, so that calls do not fall in step with a poll
-                Wait.sleep(Duration.ofMillis(random.nextLong(2L * workload.calls().pauseMillis) / speed));
-            }
-            if (workload.needsBackpressure()) {
+            // A fixed rate is never held back while it is measured
+            if (workload.needsBackpressure() && (!workload.hasRate() || speed == HURRY)) {
                 ahead.acquireUninterruptibly();
             }
-            long start = System.nanoTime();
+            Instant dueAt = workload.hasRate() ? arrivals.awaitNext() : Instant.now();
             try {
-                call(system, caller + "-" + call);
-                calls.recordValue((System.nanoTime() - start) / 1_000);
+                call(system, caller + "-" + call, dueAt);
+                calls.recordValue(microsSince(dueAt));
             } catch (RuntimeException e) {
                 ahead.release();
                 if (failedCalls.getAndIncrement() == 0) {
@@ -112,15 +122,19 @@ final class Application {
         }
     }
 
-    private void call(WorkerSystem system, String newName) {
+    private void call(WorkerSystem system, String newName, Instant dueAt) {
         switch (workload.calls()) {
-            case ENLIST, ENLIST_NOW_AND_THEN -> system.enlist(newName, firstState(newName));
-            case ENLIST_ON_COMMIT -> system.enlistInTransaction(newName, firstState(newName));
+            case ENLIST -> system.enlist(newName, firstState(newName, dueAt));
+            case ENLIST_ON_COMMIT -> system.enlistInTransaction(newName, firstState(newName, dueAt));
             case SEND, CALL ->
-                system.send(PeerMember.nameOf(ThreadLocalRandom.current().nextInt(workload.workers())));
+                system.send(PeerMember.nameOf(ThreadLocalRandom.current().nextInt(workload.workers())), dueAt);
             case SCRAPE -> system.scrape();
             case NONE -> throw new IllegalStateException("This workload has no callers");
         }
+    }
+
+    private static long microsSince(Instant time) {
+        return Math.max(0, ChronoUnit.MICROS.between(time, Instant.now()));
     }
 
     Figures takeFigures() {

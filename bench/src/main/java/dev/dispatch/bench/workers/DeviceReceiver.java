@@ -22,8 +22,8 @@ record DeviceReceiver(Application application) implements Receiver<Device, Devic
     }
 
     /** Sends one message, and backs off while the mailbox is full. */
-    static void send(Workload workload, Workers<Device> workers, String name) {
-        Check check = new Check(Device.micros(Instant.now()));
+    static void send(Workload workload, Workers<Device> workers, String name, Instant sentAt) {
+        Check check = new Check(Device.micros(sentAt));
         while (true) {
             try {
                 if (workload.calls() == Workload.Calls.CALL) {

@@ -2,34 +2,42 @@ package dev.dispatch.bench.workers;
 
 import com.hazelcast.core.Hazelcast;
 import dev.dispatch.bench.cluster.Cluster;
+import dev.dispatch.bench.peer.PeerOptions;
 import dev.dispatch.bench.workers.Workload.Calls;
 import dev.dispatch.bench.workers.Workload.Pace;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.util.ClassUtils;
 
 /** A Spring Boot application with Dispatch. Except for messages and transactions, it calls only what the first release has, so it runs with any build. */
 final class DispatchSystem implements WorkerSystem {
 
     /** A gauge that fails is NaN, which must not pass for a fast scrape. */
     private static final Pattern COUNTED_WORKERS = Pattern.compile("dispatch_workers_alive\\{.*} \\d");
+
+    private static final String OBSERVED_TURNS = "dispatch_turn_seconds_count";
+
+    /** What an application with {@code spring-boot-starter-actuator} configures. */
+    private static final Pattern ACTUATOR = Pattern.compile(
+            "org\\.springframework\\.boot\\.(actuate|autoconfigure|health|micrometer)\\..*|.*\\.WorkersHealthConfiguration");
 
     private final Workload workload;
     private final Workers<Device> devices;
@@ -42,50 +50,53 @@ final class DispatchSystem implements WorkerSystem {
      * @param serverPort of the {@link SlowServer}, if turns call it
      */
     static WorkerSystem of(
-            Application application, int firstPort, @Nullable Integer serverPort, @Nullable DataSource database) {
+            Application application, PeerOptions options, @Nullable Integer serverPort, @Nullable DataSource database) {
         Workload workload = application.workload();
         if (workload.hasMessages()) {
             return new DispatchSystem(
-                    DeviceReceiver.class, new DeviceReceiver(application), workload, firstPort, database);
+                    DeviceReceiver.class, new DeviceReceiver(application), workload, options, database);
         }
         return serverPort == null
-                ? new DispatchSystem(DeviceWorker.class, new DeviceWorker(application), workload, firstPort, database)
-                : new DispatchSystem(CallingWorker.class, new CallingWorker(serverPort), workload, firstPort, database);
+                ? new DispatchSystem(DeviceWorker.class, new DeviceWorker(application), workload, options, database)
+                : new DispatchSystem(CallingWorker.class, new CallingWorker(serverPort), workload, options, database);
     }
 
     private <W extends Worker<Device>> DispatchSystem(
-            Class<W> type, W worker, Workload workload, int firstPort, @Nullable DataSource database) {
+            Class<W> type, W worker, Workload workload, PeerOptions options, @Nullable DataSource database) {
         this.workload = workload;
         transactions = database == null ? null : new TransactionTemplate(new DataSourceTransactionManager(database));
-        meters = workload.calls() == Calls.SCRAPE ? new PrometheusMeterRegistry(PrometheusConfig.DEFAULT) : null;
-        ConfigurableApplicationContext application = new SpringApplicationBuilder(autoConfiguration())
+        boolean hasActuator = workload.calls() == Calls.SCRAPE;
+        ConfigurableApplicationContext application = new SpringApplicationBuilder(AutoConfigured.class)
                 .web(WebApplicationType.NONE)
                 .initializers((GenericApplicationContext context) -> {
                     context.registerBean("devices", type, () -> worker);
                     if (database != null) {
                         context.registerBean(DataSource.class, () -> database);
                     }
-                    if (meters != null) {
-                        context.getBeanFactory().registerSingleton("meters", meters);
-                    }
                 })
                 .properties(
                         "spring.config.name=none",
+                        "spring.autoconfigure.exclude=" + unwantedConfigurations(hasActuator),
+                        "management.endpoints.web.exposure.include=health,prometheus",
                         "spring.application.name=bench",
-                        "dispatch.cluster.port=" + firstPort,
+                        "dispatch.cluster.port=" + options.members().get(0),
+                        "dispatch.bind-address=" + options.host(),
+                        "dispatch.cluster.members=" + options.hosts(),
                         "dispatch.store.type=" + (database == null ? "none" : "application"))
                 .run();
         devices = workers(application);
+        meters = hasActuator ? application.getBean(PrometheusMeterRegistry.class) : null;
     }
 
-    /** Only that of Dispatch, because the class path has the libraries of a center. */
-    private static Class<?> autoConfiguration() {
+    @EnableAutoConfiguration
+    static final class AutoConfigured {}
 
+    /** The class path has all libraries of a center, which this application would not have. */
+    private static String unwantedConfigurations(boolean hasActuator) {
         return ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
-                .filter(name -> name.endsWith(".WorkersAutoConfiguration"))
-                .findFirst()
-                .map(name -> ClassUtils.resolveClassName(name, null))
-                .orElseThrow(() -> new IllegalStateException("The class path lacks the resources of Dispatch"));
+                .filter(name -> !name.endsWith(".WorkersAutoConfiguration"))
+                .filter(name -> !(hasActuator && ACTUATOR.matcher(name).matches()))
+                .collect(Collectors.joining(","));
     }
 
     @SuppressWarnings("unchecked") // the only kind has this state
@@ -97,7 +108,7 @@ final class DispatchSystem implements WorkerSystem {
     @Override
     public boolean isReady() {
         return Hazelcast.getAllHazelcastInstances().stream()
-                .anyMatch(member -> member.getCluster().getMembers().size() == Cluster.NODES
+                .anyMatch(member -> member.getCluster().getMembers().size() == workload.instances()
                         && member.getPartitionService().isClusterSafe());
     }
 
@@ -119,14 +130,18 @@ final class DispatchSystem implements WorkerSystem {
 
     @Override
     public void scrape() {
-        if (!COUNTED_WORKERS.matcher(Objects.requireNonNull(meters).scrape()).find()) {
+        String text = Objects.requireNonNull(meters).scrape();
+        if (!COUNTED_WORKERS.matcher(text).find()) {
             throw new IllegalStateException("The scrape has not counted the workers");
+        }
+        if (workload.pace() == Pace.EVERY && !text.contains(OBSERVED_TURNS)) {
+            throw new IllegalStateException("No turn has been observed");
         }
     }
 
     @Override
-    public void send(String name) {
-        DeviceReceiver.send(workload, devices, name);
+    public void send(String name, Instant sentAt) {
+        DeviceReceiver.send(workload, devices, name, sentAt);
     }
 
     private record DeviceWorker(Application application) implements Worker<Device> {

@@ -105,8 +105,8 @@ final class RestateSystem implements WorkerSystem {
     }
 
     @Override
-    public void send(String name) {
-        Request<Long, Device> message = RECEIVE.request(name, Device.micros(Instant.now()));
+    public void send(String name, Instant sentAt) {
+        Request<Long, Device> message = RECEIVE.request(name, Device.micros(sentAt));
         if (application.workload().calls() == Calls.CALL) {
             client.call(message);
         } else {

@@ -1,5 +1,6 @@
 package dev.dispatch.bench.workers;
 
+import java.time.Instant;
 import java.util.Map;
 
 /** An instance of a system that runs a {@link Workload}. Each of its turns calls {@link Application#turn}. */
@@ -27,7 +28,7 @@ interface WorkerSystem {
     }
 
     /** Sends a message to a worker, and waits for its result if the workload says so. */
-    default void send(String name) {
+    default void send(String name, Instant sentAt) {
         throw new UnsupportedOperationException("This system is not measured with messages");
     }
 }

@@ -6,6 +6,7 @@ import dev.dispatch.bench.peer.PeerOptions;
 import dev.dispatch.bench.peer.PeerServer;
 import dev.dispatch.bench.peer.TurnMetrics;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The process of an instance that runs a {@link Workload}. The benchmark steers it by {@code /start}, {@code /hurry}, {@code /settle} and {@code /figures}. */
+/** The process of an instance that runs a {@link Workload}. The benchmark steers it by {@code /start}, {@code /hurry}, {@code /pause}, {@code /settle} and {@code /figures}. */
 public final class WorkersPeer implements Callable<Integer> {
 
     /** The threads for turns of db-scheduler. */
@@ -48,7 +49,7 @@ public final class WorkersPeer implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        int instance = options.members().indexOf(options.clusterPort());
+        int instance = options.index();
         Application application = new Application(new JsonMapper().readValue(workload, Workload.class));
         WorkerSystem system = switch (name) {
             case "db-scheduler" -> new DbSchedulerSystem(application, database());
@@ -57,13 +58,14 @@ public final class WorkersPeer implements Callable<Integer> {
             default ->
                 DispatchSystem.of(
                         application,
-                        options.members().get(0),
+                        options,
                         serverPorts.length == 0 ? null : serverPorts[instance],
                         url.isEmpty() ? null : database());
         };
         PeerServer.create(options, new Member(system, application), new TurnMetrics())
                 .on("/start", () -> application.start(system, instance))
                 .on("/hurry", application::hurry)
+                .on("/pause", application::pause)
                 .on("/settle", application::settle)
                 .answer("/figures", () -> application.takeFigures().encode())
                 .start();
@@ -73,7 +75,9 @@ public final class WorkersPeer implements Callable<Integer> {
     private DataSource database() {
         HikariDataSource database = new HikariDataSource();
         database.setJdbcUrl(url);
-        database.setMaximumPoolSize(THREADS + 10); // and one for nearly each caller; PostgreSQL allows 100 in all
+        // One for each thread and for nearly each caller, but PostgreSQL allows 100 in all
+        database.setMaximumPoolSize(
+                Math.min(THREADS + 10, 90 / options.members().size()));
         return database;
     }
 
@@ -88,7 +92,7 @@ public final class WorkersPeer implements Callable<Integer> {
         public void enlist(int from, int count) {
             system.enlist(IntStream.range(from, from + count)
                     .mapToObj(PeerMember::nameOf)
-                    .collect(Collectors.toMap(name -> name, application::firstState)));
+                    .collect(Collectors.toMap(name -> name, name -> application.firstState(name, Instant.now()))));
         }
     }
 }

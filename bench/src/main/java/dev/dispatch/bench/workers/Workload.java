@@ -1,13 +1,24 @@
 package dev.dispatch.bench.workers;
 
+import dev.dispatch.bench.cluster.Cluster;
 import java.util.Locale;
 
 /**
  * The work that every system gets. Turns do nothing but change their state.
  *
  * @param workers enlisted in batches before the warm-up
+ * @param rate calls a second at all instances together, or {@link #FULL_LOAD}, or {@link #BELOW_DB_SCHEDULER}
+ * @param roundTripMillis added between any two instances, and between an instance and the database; 0 for loopback
  */
-public record Workload(int workers, Pace pace, Calls calls) {
+public record Workload(int workers, Pace pace, Calls calls, int rate, int instances, int roundTripMillis) {
+
+    /** Each caller makes one call after the other. */
+    public static final int FULL_LOAD = 0;
+
+    /** Stands for a rate that the run must measure first: 80 % of what db-scheduler finishes at full load. */
+    public static final int BELOW_DB_SCHEDULER = -1;
+
+    private static final int CALLERS = 32;
 
     /** So many workers are spread over all instances. */
     private static final int SPREAD_WORKERS = 100;
@@ -26,30 +37,37 @@ public record Workload(int workers, Pace pace, Calls calls) {
         }
     }
 
-    /** What threads of the application call meanwhile, one call after the other. */
+    /** What threads of the application call meanwhile. */
     public enum Calls {
-        NONE(0, 0),
-        ENLIST(32, 0),
-        ENLIST_ON_COMMIT(32, 0),
-        ENLIST_NOW_AND_THEN(3, 300),
-        SEND(32, 0),
-        CALL(32, 0),
-        SCRAPE(3, 1_000);
-
-        /** At all instances together. */
-        final int callers;
-
-        /** The average pause between two calls of a caller. */
-        final int pauseMillis;
-
-        Calls(int callers, int pauseMillis) {
-            this.callers = callers;
-            this.pauseMillis = pauseMillis;
-        }
+        NONE,
+        ENLIST,
+        ENLIST_ON_COMMIT,
+        SEND,
+        CALL,
+        /** Also gives the application Actuator and Prometheus. */
+        SCRAPE
     }
 
     public Workload(int workers, Pace pace) {
         this(workers, pace, Calls.NONE);
+    }
+
+    public Workload(int workers, Pace pace, Calls calls) {
+        this(workers, pace, calls, FULL_LOAD, Cluster.NODES, 0);
+    }
+
+    /** The threads that call, at all instances together. */
+    int callers() {
+        return switch (calls) {
+            case NONE -> 0;
+            case SCRAPE -> instances;
+            default -> CALLERS;
+        };
+    }
+
+    /** Whether calls arrive at a fixed rate, however long the system takes for them. */
+    public boolean hasRate() {
+        return rate != FULL_LOAD;
     }
 
     public boolean hasMessages() {
@@ -62,13 +80,28 @@ public record Workload(int workers, Pace pace, Calls calls) {
     }
 
     public Workload withWorkers(int count) {
-        return new Workload(count, pace, calls);
+        return new Workload(count, pace, calls, rate, instances, roundTripMillis);
+    }
+
+    /** The same with another rate, if it has callers. */
+    public Workload withRate(int perSecond) {
+        return calls == Calls.NONE ? this : new Workload(workers, pace, calls, perSecond, instances, roundTripMillis);
+    }
+
+    public Workload withInstances(int count) {
+        return new Workload(workers, pace, calls, rate, count, roundTripMillis);
+    }
+
+    public Workload withRoundTrip(int millis) {
+        return new Workload(workers, pace, calls, rate, instances, millis);
     }
 
     @Override
     public String toString() {
         return (workers == 0 ? "" : workers + ", ")
                 + (hasMessages() ? calls.name().toLowerCase(Locale.ROOT) : pace.title)
-                + (calls == Calls.NONE ? "" : ", " + calls.callers + " callers");
+                + (calls == Calls.NONE ? "" : ", " + (hasRate() ? rate + " calls/s" : callers() + " callers"))
+                + (instances == Cluster.NODES ? "" : ", " + instances + (instances == 1 ? " instance" : " instances"))
+                + (roundTripMillis == 0 ? "" : ", round trip of " + roundTripMillis + " ms");
     }
 }

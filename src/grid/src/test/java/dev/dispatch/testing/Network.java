@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 public final class Network implements AutoCloseable {
     public static final int MEMBER_PORT = 5701;
 
-    private final List<Process> namespaces = new ArrayList<>();
+    private final List<Process> processes = new ArrayList<>();
     private final Set<Host> filtering = new HashSet<>();
     private final Process bridge = namespace();
     private final int subnet;
@@ -68,6 +68,53 @@ public final class Network implements AutoCloseable {
                 nsenter --target %2$d --net ip address add 10.%1$d.255.254/16 dev dispatch%1$d
                 nsenter --target %2$d --net ip link set dispatch%1$d up
                 """.formatted(subnet, ProcessHandle.current().pid()));
+    }
+
+    /** The address that {@link #connectThisProcess} gives to this process. */
+    public String addressOfThisProcess() {
+        return "10.%d.255.254".formatted(subnet);
+    }
+
+    /**
+     * Lengthens the round trip between any two of some hosts, and between each of them and this process. Call it at most once.
+     *
+     * <p>{@code wirefilter} delays by whole milliseconds, so one direction takes the whole delay: packets to a later host of the list, or
+     * to this process, go through a slow router.
+     */
+    public void delay(List<Host> some, int roundTripMillis) throws IOException {
+        if (run(bridge, "command -v vde_switch >/dev/null && command -v wirefilter || true")
+                .isBlank()) {
+            throw new IOException(
+                    "A delay needs vde_switch and wirefilter; on Debian: apt-get install vde-switch vde-wirefilter");
+        }
+        String router = "10.%d.255.253".formatted(subnet);
+        // Packets enter the router by the wire from near to far, and leave it by the bridge
+        run(bridge, """
+                ip tuntap add near mode tap; ip link set near up master bridge0
+                ip tuntap add far mode tap; ip link set far up; ip address add %s/32 dev far
+                ip address add 10.%d.255.252/16 dev bridge0
+                cd /proc/sys/net/ipv4
+                echo 1 >ip_forward; echo 1 >conf/all/arp_ignore; echo 2 >conf/all/rp_filter
+                """.formatted(router, subnet));
+        Path hub = Path.of(System.getProperty("java.io.tmpdir"), "hub" + bridge.pid());
+        start("vde_switch --hub --tap near --sock " + hub);
+        run(bridge, "timeout 30 sh -c 'until [ -S %s/ctl ]; do sleep 0.05; done'".formatted(hub));
+        start("wirefilter -v %s:tap://far -d LR%d".formatted(hub, roundTripMillis));
+        List<String> later = new ArrayList<>(some.stream().map(Host::address).toList());
+        later.add(addressOfThisProcess());
+        for (Host host : some) {
+            later.remove(host.address());
+            for (String address : later) {
+                host.run("ip route add %s via %s".formatted(address, router));
+            }
+        }
+    }
+
+    /** Starts a program beside the bridge. It ends with its input, so at the latest with this JVM. */
+    private void start(String command) throws IOException {
+        List<String> words = new ArrayList<>(enter(bridge));
+        words.addAll(List.of(command.split(" ")));
+        processes.add(new ProcessBuilder(words).redirectErrorStream(true).start());
     }
 
     /** Adds a host with an address that no host has had. */
@@ -152,7 +199,7 @@ public final class Network implements AutoCloseable {
 
     @Override
     public void close() {
-        namespaces.forEach(Process::destroy);
+        processes.forEach(Process::destroy);
     }
 
     /** A process that holds a new namespace, at most until this JVM ends. */
@@ -160,7 +207,7 @@ public final class Network implements AutoCloseable {
         Process process = new ProcessBuilder("unshare", "--net", "sh", "-c", "echo; exec cat")
                 .redirectErrorStream(true)
                 .start();
-        namespaces.add(process);
+        processes.add(process);
         // Before that line, the process may still be in the network of the machine
         String line = process.inputReader(UTF_8).readLine();
         if (!"".equals(line)) {
