@@ -45,7 +45,7 @@ class EngineConfiguration {
             CompactType.register(config, WorkerProtocol.types());
             CompactType.register(config, OutboxTypes.all());
             CompactType.register(config, ConsoleTypes.all());
-            KindDirectory.configure(config);
+
             Transport.configure(config);
         };
     }

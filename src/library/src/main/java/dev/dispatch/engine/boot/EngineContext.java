@@ -15,6 +15,7 @@ import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -112,7 +113,7 @@ final class EngineContext extends AnnotationConfigApplicationContext {
     }
 
     /** Creates all beans, and with them the Hazelcast member. */
-    void startMember(Set<String> kinds, Set<String> jobs, Optional<MembershipService> membership) {
+    void startMember(List<KindDirectory.Description> kinds, Set<String> jobs, Optional<MembershipService> membership) {
         registerBean(MemberConfigCustomizer.class, () -> config -> {
             MemberKinds.publish(config, kinds, jobs);
             config.getMemberAttributeConfig()

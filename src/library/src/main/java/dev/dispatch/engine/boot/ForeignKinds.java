@@ -8,6 +8,7 @@ import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -29,6 +30,7 @@ final class ForeignKinds {
     private final Function<Description, ForeignKind> starter;
     private final StoreRegistrations stored;
     private final Loop loop;
+    private final AtomicBoolean isStarted = new AtomicBoolean();
     private final Map<String, ForeignKind> kinds = new ConcurrentHashMap<>();
 
     /** {@code starter} is called once for each kind. */
@@ -46,8 +48,16 @@ final class ForeignKinds {
     }
 
     void start() {
-        watch.subscribe(loop::wake);
-        loop.start();
+        watch.subscribe(this::wake);
+        wake();
+    }
+
+    /** Most instances never meet a foreign kind, and so need no thread. */
+    private void wake() {
+        if (directory.hasForeignKinds() && isStarted.compareAndSet(false, true)) {
+            loop.start();
+        }
+        loop.wake();
     }
 
     /** The kinds whose bean another instance has now. */
@@ -57,12 +67,12 @@ final class ForeignKinds {
 
     /** Returns whether nothing is left to do until the cluster changes. */
     private boolean step() {
-        boolean hasAllAnswers = directory.refresh();
+        boolean areAllAdmitted = directory.refresh();
         Map<String, Description> deployed = directory.foreign();
         deployed.values().forEach(this::serve);
         kinds.forEach((name, kind) -> kind.isDeployed = deployed.containsKey(name));
-        if (!hasAllAnswers) {
-            return false; // an instance that has not answered may have a kind that seems gone
+        if (!areAllAdmitted) {
+            return false; // an instance that is not admitted yet may have a kind that seems gone
         }
         boolean isDone = true;
         for (ForeignKind kind : kinds.values()) {

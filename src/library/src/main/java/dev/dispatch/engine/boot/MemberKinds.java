@@ -5,6 +5,7 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.config.Config;
+import dev.dispatch.engine.boot.KindDirectory.Description;
 import dev.dispatch.grid.member.MemberConfig;
 import dev.dispatch.worker.Workers;
 import java.util.ArrayList;
@@ -23,14 +24,20 @@ record MemberKinds(Cluster cluster) {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    static void publish(Config config, Set<String> kinds, Set<String> jobs) {
-        config.getMemberAttributeConfig().setAttribute(MemberConfig.KINDS, String.join("\n", kinds));
+    static void publish(Config config, List<Description> kinds, Set<String> jobs) {
+
+        config.getMemberAttributeConfig()
+                .setAttribute(
+                        MemberConfig.KINDS,
+                        kinds.stream().map(Description::format).collect(Collectors.joining("\n")));
         config.getMemberAttributeConfig().setAttribute(MemberConfig.JOBS, String.join("\n", new TreeSet<>(jobs)));
     }
 
     /** The kinds whose Worker beans an instance has. */
     static List<String> of(Member member) {
-        return names(member, MemberConfig.KINDS);
+        return names(member, MemberConfig.KINDS).stream()
+                .map(line -> line.split("\t", 2)[0])
+                .toList();
     }
 
     Map<UUID, List<String>> jobsByMember() {

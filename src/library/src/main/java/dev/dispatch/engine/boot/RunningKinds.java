@@ -136,7 +136,7 @@ final class RunningKinds {
      *
      * @throws StartRefusedException if the settings or the stored states of a kind do not fit this instance
      */
-    void start(Collection<KindClient<?>> kinds) {
+    void start(Collection<KindClient<?>> kinds, KindDirectory directory) {
         new MemberKinds(member.getCluster()).warnOfMissingKinds();
         for (KindClient<?> kind : kinds) {
             NamingStrategyCheck.run(
@@ -160,10 +160,6 @@ final class RunningKinds {
         store.ifPresent(opened -> watch.ifPresent(cluster -> cluster.subscribe(opened.commitLoop()::requestReview)));
         store.ifPresent(stored::start);
 
-        KindDirectory directory = new KindDirectory(
-                member,
-                instances.gate(),
-                kinds.stream().map(kind -> Description.of(kind.kind())).toList());
         foreign = watch.map(cluster ->
                 new ForeignKinds(directory, cluster, this::startForeignKind, stored, failures.of("foreign-kinds")));
         foreign.ifPresent(ForeignKinds::start);

@@ -27,7 +27,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -159,7 +161,11 @@ final class WorkerEngine
 
     private void startMember() {
         context.startMember(
-                kinds.keySet(), jobs().map(jobs -> jobs.kind().jobNames()).orElse(Set.of()), membership);
+                kinds.values().stream()
+                        .map(client -> KindDirectory.Description.of(client.kind()))
+                        .toList(),
+                jobs().map(jobs -> jobs.kind().jobNames()).orElse(Set.of()),
+                membership);
         membership
                 .map(service -> service.start(member(), context.getBean(MemberReset.class)))
                 .ifPresent(instances().gate()::setPermitSource);
@@ -169,7 +175,9 @@ final class WorkerEngine
         // Without turns, the application has its pools to itself
         List<ApplicationPool> pools = context.isCallerOnly() ? List.of() : ApplicationPool.findAll(application);
         runningKinds = Optional.of(new RunningKinds(context, store, pools, clock));
-        runningKinds().start(kinds.values());
+        Predicate<UUID> isListed = process ->
+                membership.map(service -> service.directory().isListed(process)).orElse(true);
+        runningKinds().start(kinds.values(), new KindDirectory(member().getCluster(), isListed));
         logStart();
     }
 

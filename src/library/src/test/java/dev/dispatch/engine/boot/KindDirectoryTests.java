@@ -1,48 +1,60 @@
 package dev.dispatch.engine.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
-import com.hazelcast.client.test.TestHazelcastFactory;
+import com.hazelcast.cluster.Cluster;
+import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import dev.dispatch.engine.boot.KindDirectory.Description;
-import dev.dispatch.grid.cluster.Gate;
-import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.member.MemberConfig;
-import dev.dispatch.testing.Slow;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-@Slow
 class KindDirectoryTests {
-    private final TestHazelcastFactory factory = new TestHazelcastFactory();
-    private volatile Permit permit = Permit.denied("Another cluster runs mails");
+    private static final Description DEVICES = new Description("devices", 1, 1, 1, false);
+    private static final Description MAILS = new Description("mails", 1_000, 2_000, 7, true);
 
-    @AfterEach
-    void stop() {
-        factory.shutdownAll();
-    }
+    private final Cluster cluster = mock();
+    private final KindDirectory directory = new KindDirectory(cluster, process -> this.isListed);
+    private boolean isListed;
 
     @Test
-    void kindIsLearnedOnlyFromAnInstanceThatMayAct() {
-        Description mails = new Description("mails", 1_000, 2_000, 7, true);
-        KindDirectory old = start(new Description("devices", 1, 1, 1, false));
-        start(mails);
+    void kindIsLearnedFromAListedInstanceAndKeptUntilThatInstanceLeaves() {
+        Member self = member(DEVICES);
+        Member other = member(DEVICES, MAILS);
+        when(cluster.getLocalMember()).thenReturn(self);
+        when(cluster.getMembers()).thenReturn(Set.of(self, other));
+        assertThat(directory.hasForeignKinds()).isTrue();
+        assertThat(directory.refresh()).isFalse();
+        assertThat(directory.foreign()).isEmpty();
 
-        assertThat(old.refresh()).isFalse();
-        assertThat(old.foreign()).isEmpty();
+        for (boolean listed : List.of(true, false)) { // a restored database can lose the list
+            isListed = listed;
+            assertThat(directory.refresh()).isTrue();
+            assertThat(directory.foreign().values()).containsExactly(MAILS);
+        }
 
-        permit = Permit.ALWAYS;
-        await().until(old::refresh);
-        assertThat(old.foreign().values()).containsExactly(mails);
+        when(cluster.getMembers()).thenReturn(Set.of(self));
+        assertThat(directory.hasForeignKinds()).isFalse();
+        assertThat(directory.refresh()).isTrue();
+        assertThat(directory.foreign()).isEmpty();
     }
 
-    private KindDirectory start(Description kind) {
-        Config config = new Config().setProperty("hazelcast.logging.type", "none");
-        config.getMemberAttributeConfig().setAttribute(MemberConfig.KINDS, kind.name());
-        KindDirectory.configure(config);
-        return new KindDirectory(factory.newHazelcastInstance(config), mock(Gate.class, call -> permit), List.of(kind));
+    private static Member member(Description... kinds) {
+        Config config = new Config();
+        MemberKinds.publish(config, List.of(kinds), Set.of());
+        Map<String, String> attributes = config.getMemberAttributeConfig()
+                .setAttribute(MemberConfig.PROCESS, UUID.randomUUID().toString())
+                .getAttributes();
+        Member member = mock();
+        when(member.getAttributes()).thenReturn(attributes);
+        when(member.getAttribute(any())).then(call -> attributes.get(call.<String>getArgument(0)));
+        return member;
     }
 }
