@@ -44,7 +44,7 @@ public final class MemberListPermits implements PermitSource {
     private final Runnable beatNow;
     private final ExpectedMembers expected = new ExpectedMembers();
     private final DenialTimer timer = new DenialTimer();
-    private final PingCoalescer pings = new PingCoalescer(this::pingAll);
+
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     /** After a longer freeze, the other members may have removed this one. */
@@ -266,10 +266,7 @@ public final class MemberListPermits implements PermitSource {
 
     @Override
     public CompletionStage<Boolean> pingListed() {
-        return pings.ping();
-    }
 
-    private CompletionStage<Boolean> pingAll() {
         Permit before = permit();
         CompletionStage<Boolean> all = CompletableFuture.completedStage(before.isGranted());
         if (before.isGranted()) {
