@@ -1,12 +1,10 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.grid.sql.Upsert;
 import java.nio.charset.StandardCharsets;
@@ -15,9 +13,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -25,10 +21,10 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 /** The rows of {@code dispatch_messages}, which has waiting messages and dead letters. */
 final class MessageTable {
 
-    static final Upsert UPSERT = new Upsert(
-            "dispatch_messages",
-            "id, kind, roster, arrival, name, status, message_type, body, idempotency_key, sent_at, trace, due_at, failures, failing_since, failure",
-            1);
+    private static final String COLUMNS =
+            "id, kind, roster, arrival, name, status, message_type, body, idempotency_key, sent_at, trace, due_at, failures, failing_since, failure";
+
+    static final Upsert UPSERT = new Upsert("dispatch_messages", COLUMNS, 1);
 
     /** For a dead letter whose body is only in the store. */
     static final Upsert UPSERT_WITHOUT_BODY = UPSERT.keeping("body");
@@ -41,14 +37,9 @@ final class MessageTable {
     static final String HEAP_BYTES =
             "%s + %s + octet_length(name) + coalesce(octet_length(failure), 0)".formatted(Message.FIXED_BYTES, BYTES);
 
-    private static final String SELECT_PAGE = UPSERT.select()
-            .replace(
-                    "body",
-                    "%1$s AS bytes, CASE WHEN %1$s BETWEEN 1 AND :bytes THEN body END AS body".formatted(BYTES));
-
-    static final long BEFORE_ARRIVALS = -1;
-
-    private record Row(RosterId roster, Envelope envelope, long bytes) {}
+    /** What {@link RosterPages} reads for a load. The bodies of dead letters stay in the store. */
+    static final String LOADED_COLUMNS = COLUMNS.replace(
+            "body", "%1$s AS bytes, CASE WHEN %1$s BETWEEN 1 AND :bytes THEN body END AS body".formatted(BYTES));
 
     private MessageTable() {}
 
@@ -73,7 +64,7 @@ final class MessageTable {
         };
     }
 
-    private static Row read(ResultSet row) throws SQLException {
+    static Envelope read(ResultSet row) throws SQLException {
         Message message = new Message(
                 readId(row),
                 row.getString("name"),
@@ -91,13 +82,7 @@ final class MessageTable {
                 row.getInt("failures"),
                 row.getLong("failing_since"),
                 Objects.requireNonNullElse(EscapedText.unescape(row.getString("failure")), ""));
-        return new Row(
-                new RosterId(row.getString("kind"), row.getInt("roster")),
-                withStatus(envelope, row.getString("status")),
-                row.getLong("bytes"));
-    }
-
-    private static Envelope withStatus(Envelope envelope, String status) {
+        String status = row.getString("status");
         try {
             return envelope.with(Envelope.Status.valueOf(status));
         } catch (IllegalArgumentException e) {
@@ -140,46 +125,5 @@ final class MessageTable {
                     });
             return bodies;
         });
-    }
-
-    /** Gives these rosters their messages in the order of arrival, by keyset pagination. The bodies of dead letters stay in the store. */
-    static void load(Database database, Map<RosterId, WorkerRoster> rosters, Runnable afterFullPage) {
-        NavigableMap<RosterId, WorkerRoster> rest = new TreeMap<>(rosters);
-        PageSize size = new PageSize();
-        long after = BEFORE_ARRIVALS;
-        while (!rest.isEmpty()) {
-            PageSize.Page<Row> page = readPage(database, rest.firstKey(), after, size);
-            for (Row row : page.rows()) {
-                WorkerRoster roster = rest.get(row.roster());
-                if (roster != null) {
-                    roster.messages().restore(row.envelope());
-                }
-            }
-            if (page.isFull()) {
-                Row last = page.last();
-                rest.headMap(last.roster()).clear();
-                after = rest.containsKey(last.roster()) ? last.envelope().position() : BEFORE_ARRIVALS;
-                afterFullPage.run();
-            } else if (database.dialect().pagesWithinFirstColumn()) {
-                rest.headMap(new RosterId(rest.firstKey().kind(), Integer.MAX_VALUE))
-                        .clear();
-                after = BEFORE_ARRIVALS;
-            } else {
-                rest.clear();
-            }
-        }
-    }
-
-    private static PageSize.Page<Row> readPage(Database database, RosterId first, long after, PageSize size) {
-        Dialect dialect = database.dialect();
-        String select = SELECT_PAGE + "WHERE " + dialect.afterKey("kind", "roster", "arrival")
-                + " ORDER BY kind, roster, arrival";
-        return size.read(
-                (rows, bytes) -> database.queryByIndex(jdbc -> JdbcClient.create(dialect.committedOnly(jdbc))
-                        .sql(select + dialect.limit(rows))
-                        .params(Map.of("kind", first.kind(), "roster", first.key(), "arrival", after, "bytes", bytes))
-                        .query((row, index) -> read(row))
-                        .list()),
-                Row::bytes);
     }
 }

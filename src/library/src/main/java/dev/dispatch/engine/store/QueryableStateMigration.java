@@ -52,7 +52,7 @@ final class QueryableStateMigration {
 
     private List<Row> pageAfter(Row last) {
         List<Row> page = database.query(jdbc -> JdbcClient.create(jdbc)
-                .sql(WorkerRowLoader.selectPage(database.dialect(), COLUMNS, PAGE_ROWS))
+                .sql(RosterPages.WORKERS.select(database.dialect(), COLUMNS, PAGE_ROWS))
                 .params(Map.of("kind", last.kind(), "roster", last.roster(), "name", last.name()))
                 .query((row, index) -> new Row(row.getString(1), row.getInt(2), row.getString(3), row.getString(4)))
                 .list());
