@@ -21,6 +21,12 @@ final class WorkerSchema {
     private static final String HISTORY = "dispatch_history";
 
     /**
+     * With room in its page, PostgreSQL updates a row there, and leaves the index alone. That saves a third of its work for a turn. This is no
+     * script, because a store works without it, and an existing table keeps the setting of its owner.
+     */
+    private static final String LEAVE_ROOM = "ALTER TABLE dispatch_workers SET (fillfactor = 70)";
+
+    /**
      * A script in {@code dispatch/db/workers/<database>}. It counts as applied if the database has all that it adds.
      *
      * @param name the part of the file name after the version
@@ -142,6 +148,9 @@ final class WorkerSchema {
         }
         try {
             schema().upgrade(database, this::version, !isInUse());
+            if (version == 0 && database.dialect() == Dialect.POSTGRESQL) {
+                database.write(jdbc -> jdbc.update(LEAVE_ROOM));
+            }
         } catch (StoreException e) {
             if (e.getCause() instanceof SQLException cause
                     && Dialect.DENIED.equals(database.dialect().remedy(cause))) {

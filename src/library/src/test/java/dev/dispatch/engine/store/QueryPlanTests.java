@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,6 +77,24 @@ class QueryPlanTests {
                         "SELECT idx_blks_hit FROM pg_statio_user_tables WHERE relname = 'dispatch_outbox'", Long.class))
                 .as("pages of indexes")
                 .isLessThan(20L * ROWS);
+    }
+
+    @Test
+    void savedWorkersStayInTheirPages() {
+        String pages = "SELECT (ctid::text::point)[0] FROM dispatch_workers ORDER BY name";
+        IntConsumer saveEveryNth = step -> Checkpoints.save(
+                table,
+                Map.of(
+                        MAILS,
+                        IntStream.range(0, ROWS / step)
+                                .mapToObj(each -> WorkerTableTests.worker("Mail " + each * step, step, "{}", null, 0))
+                                .toList()));
+        saveEveryNth.accept(1);
+        List<Double> before = sql.queryForList(pages, Double.class);
+
+        saveEveryNth.accept(40);
+
+        assertThat(sql.queryForList(pages, Double.class)).isEqualTo(before);
     }
 
     @Test
