@@ -8,6 +8,7 @@ import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxTable;
+import dev.dispatch.engine.store.save.FencedTable;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.testing.Pgpool;
@@ -16,6 +17,7 @@ import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -93,6 +95,23 @@ class ReadReplicaTests {
                 .map(each -> each.worker().name())
                 .containsExactly("Waiting");
         assertThat(outbox.addBehindOthers(run("Waiting"))).isTrue();
+    }
+
+    @Test
+    void proxyDoesNotPassOnTheCommitOfAStaleSave() {
+        try (HikariDataSource pool = ItemApplication.pool(createDatabase("fence"))) {
+            WorkerTable table = TestDatabase.table(new ApplicationDatabase(pool));
+            table.open();
+            for (int from = 0; from < 8; from++) { // until the driver has prepared the statements
+                assertThat(table.commit(7, Map.of(ITEMS, Checkpoints.checkpoint(from, "Stale")), 0))
+                        .isEqualTo(new FencedTable.StaleEpoch());
+                assertThat(table.commit(0, Map.of(ITEMS, Checkpoints.checkpoint(from + 1, "Stale")), 0))
+                        .isEqualTo(new FencedTable.StaleMark());
+                assertThat(table.commit(0, Map.of(ITEMS, Checkpoints.checkpoint(from, "Ada")), 0))
+                        .isEqualTo(new FencedTable.Committed());
+            }
+            assertThat(table.find(ITEMS, "Stale")).isEmpty();
+        }
     }
 
     private static OutboxRow run(String name) {
