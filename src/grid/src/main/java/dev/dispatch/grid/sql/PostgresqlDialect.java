@@ -154,13 +154,15 @@ public final class PostgresqlDialect extends Dialect {
         return "SELECT " + Upsert.join(types, "unnest(?::%s[])", ", ");
     }
 
-    /** An array for each column. */
+    /** An array for each column. The driver sends strings and longs in binary form, but would format an array of objects as text. */
     public static List<StatementPipeline.ArrayValue> arrays(List<String> types, List<@Nullable Object[]> rows) {
         List<StatementPipeline.ArrayValue> arrays = new ArrayList<>();
         for (int column = 0; column < types.size(); column++) {
-            List<@Nullable Object> values = new ArrayList<>(rows.size());
-            for (@Nullable Object[] row : rows) {
-                values.add(row[column]);
+            @Nullable
+            Object[] values = types.get(column).equals("text") ? new String[rows.size()] : new Long[rows.size()];
+            for (int row = 0; row < values.length; row++) {
+                Object value = rows.get(row)[column];
+                values[row] = value instanceof Integer number ? Long.valueOf(number) : value;
             }
             arrays.add(new StatementPipeline.ArrayValue(types.get(column), values));
         }

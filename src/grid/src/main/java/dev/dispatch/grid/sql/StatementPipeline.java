@@ -16,17 +16,8 @@ import org.springframework.jdbc.core.RowCallbackHandler;
 /** Queues statements. PostgreSQL gets them in one round trip, other databases one by one. Not thread-safe. */
 public final class StatementPipeline {
     /** A parameter that is an array of the SQL type {@code text} or {@code int8}. */
-    record ArrayValue(String type, List<? extends @Nullable Object> elements) {
-        /** The driver sends an array of strings or longs in binary form. It would format an array of objects as text, which the server must parse. */
-        private @Nullable Object[] toTypedArray() {
-            @Nullable Object[] typed = type.equals("text") ? new String[elements.size()] : new Long[elements.size()];
-            for (int index = 0; index < typed.length; index++) {
-                Object element = elements.get(index);
-                typed[index] = element instanceof Integer number ? Long.valueOf(number) : element;
-            }
-            return typed;
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent") // bound, never compared
+    record ArrayValue(String type, @Nullable Object[] elements) {}
 
     private record Queued(String sql, List<?> parameters, LongConsumer onCount, RowCallbackHandler onRow) {}
 
@@ -115,7 +106,7 @@ public final class StatementPipeline {
             for (Object value : each.parameters()) {
                 if (value instanceof ArrayValue array) {
                     statement.setArray(
-                            ++index, statement.getConnection().createArrayOf(array.type(), array.toTypedArray()));
+                            ++index, statement.getConnection().createArrayOf(array.type(), array.elements()));
                 } else {
                     statement.setObject(++index, value);
                 }

@@ -19,7 +19,7 @@ final class QueryableJson {
     private static final int DIGITS_AFTER_POINT = 16_383;
 
     private static final int ESCAPE_LENGTH = 6;
-    private static final String SEPARATORS = "{}[],:\" \t\r\n";
+
     private static final Set<String> LITERALS = Set.of("true", "false", "null");
     private static final Pattern NUMBER = Pattern.compile("-?(\\d+)(?:\\.(\\d+))?(?:[eE]([+-]?\\d{1,10}))?");
 
@@ -98,7 +98,10 @@ final class QueryableJson {
     }
 
     private static boolean isSeparator(char character) {
-        return SEPARATORS.indexOf(character) >= 0;
+        return switch (character) {
+            case '{', '}', '[', ']', ',', ':', '"', ' ', '\t', '\r', '\n' -> true;
+            default -> false;
+        };
     }
 
     private static boolean isNumeric(String word) {
