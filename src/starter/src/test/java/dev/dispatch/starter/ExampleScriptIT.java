@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.jayway.jsonpath.DocumentContext;
 import com.jayway.jsonpath.JsonPath;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Nightly;
@@ -70,7 +71,7 @@ class ExampleScriptIT {
         // The survivors can still write to the database: the webhook saves an entity, and its message goes through the
         // outbox
         eventually(() -> post("/subscriptions/Alice/payments?id=after-the-kill&cents=1000000"));
-        eventually(() -> assertThat(this.<Integer>get("/subscriptions/Alice", "$.balance"))
+        eventually(() -> assertThat(get("/subscriptions/Alice").<Integer>read("$.balance"))
                 .isGreaterThan(900_000));
         assertThatThrownBy(() -> post("/subscriptions/Alice/payments?id=negative&cents=-5"))
                 .isInstanceOf(HttpClientErrorException.BadRequest.class);
@@ -86,14 +87,14 @@ class ExampleScriptIT {
     void siteWatchReportsItsKilledInstance() throws Exception {
         Program script = start("site-watch");
         List<ProcessHandle> instances = awaitInstances(script);
-        eventually(() -> assertThat(this.<List<String>>get("/sites", "$[?(@.state.answer == 'Status 200')].state.url"))
+        eventually(() -> assertThat(get("/sites").<List<String>>read("$[?(@.state.answer == 'Status 200')].state.url"))
                 .hasSize(9)
                 .allMatch(url -> url.startsWith("http://127.0.0.1:")));
 
         instances.get(2).destroyForcibly();
 
         awaitTurnOfEach("sites", 9);
-        eventually(() -> assertThat(this.<List<String>>get("/sites", "$[?(@.state.failures >= 3)].name"))
+        eventually(() -> assertThat(get("/sites").<List<String>>read("$[?(@.state.failures >= 3)].name"))
                 .hasSize(3)
                 .allMatch(name -> name.startsWith("Port " + (port + 2))));
         stop(script, instances);
@@ -157,17 +158,18 @@ class ExampleScriptIT {
         String list = "/dispatch/api/workers/%s?sort=name&size=100".formatted(kind);
         List<Integer> before = await().atMost(Duration.ofMinutes(2))
                 .ignoreExceptionsInstanceOf(RestClientException.class)
-                .until(() -> this.<List<Integer>>get(list, "$.content[*].turns"), turns -> turns.size() == workers);
+                .until(() -> get(list).<List<Integer>>read("$.content[*].turns"), turns -> turns.size() == workers);
         eventually(() -> {
-            List<Integer> turns = get(list, "$.content[*].turns");
+            List<Integer> turns = get(list).read("$.content[*].turns");
             assertThat(turns)
                     .zipSatisfy(before, (now, earlier) -> assertThat(now).isGreaterThan(earlier));
         });
     }
 
     /** Asks the second instance, which no test kills. */
-    private <T> T get(String path, String jsonPath) {
-        return JsonPath.read(RestClient.create().get().uri(url(path)).retrieve().requiredBody(String.class), jsonPath);
+    private DocumentContext get(String path) {
+        return JsonPath.parse(
+                RestClient.create().get().uri(url(path)).retrieve().requiredBody(String.class));
     }
 
     private void post(String path) {

@@ -145,7 +145,7 @@ public class History {
 
     /** Adds or replaces an entry without blocking. Best effort: a failed write is not retried. */
     private static <K, V> void write(IMap<K, V> map, K key, V value) {
-        Rosters.<@Nullable Void>guarded(() -> map.setAsync(key, value)).whenComplete((done, failure) -> {
+        Rosters.guarded(() -> map.setAsync(key, value)).whenComplete((done, failure) -> {
             if (failure != null) {
                 log.debug("Could not write {} of {}; it may be lost", key, map.getName(), failure);
             }

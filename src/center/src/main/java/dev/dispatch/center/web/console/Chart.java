@@ -97,8 +97,10 @@ record Chart(String id, String title, TimeAxis axis, String top, String summary,
     /** Not the sum of the centers' samples, which misses the heroes that are moving. */
     private static double[] allHeroes(TimeAxis axis, Timeline timeline) {
         return LongStream.range(axis.firstWindow(), axis.firstWindow() + axis.windows())
-                .mapToObj(timeline.heroes()::get)
-                .mapToDouble(heroes -> heroes == null ? Double.NaN : heroes.doubleValue())
+                .mapToDouble(window -> {
+                    Long heroes = timeline.heroes().get(window);
+                    return heroes == null ? Double.NaN : heroes.doubleValue();
+                })
                 .toArray();
     }
 
