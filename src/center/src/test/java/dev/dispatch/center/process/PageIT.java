@@ -149,7 +149,8 @@ class PageIT {
             // after a full stop comes a center that never knew the one which served the page
             cluster.kill();
             browser.awaitText("#connection", "No center is reachable; retrying");
-            cluster.start(Map.of("CITY_NAME", "Star City", "PORT", portOfJoined));
+            cluster.start(Map.of("CITY_NAME", "Star City", "PORT", portOfJoined))
+                    .api();
             browser.awaitText("#connection[data-state=live]", moved, SHUTDOWN);
             browser.awaitText("#hero", "This superhero no longer exists.");
             assertThat(browser.run("return window.loadedOnce")).isEqualTo(true);
