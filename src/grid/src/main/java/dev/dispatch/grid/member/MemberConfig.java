@@ -2,7 +2,9 @@ package dev.dispatch.grid.member;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
+import com.hazelcast.config.ExecutorConfig;
 import com.hazelcast.config.JavaSerializationFilterConfig;
+import com.hazelcast.spi.impl.executionservice.ExecutionService;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.DispatchProperties.Cluster;
 import dev.dispatch.grid.settings.StoreLocation;
@@ -79,6 +81,8 @@ public final class MemberConfig {
         config.setProperty("hazelcast.operation.generic.thread.count", "2");
         // Events are rare, and no listener blocks; the default is 5
         config.setProperty("hazelcast.event.thread.count", "1");
+        // The default is one for each processor, although these threads only run Hazelcast's own callbacks
+        config.addExecutorConfig(new ExecutorConfig(ExecutionService.ASYNC_EXECUTOR, 2));
         // Spring Boot configures the logging
         config.setProperty("hazelcast.logging.type", "slf4j");
         // No data goes to Hazelcast
