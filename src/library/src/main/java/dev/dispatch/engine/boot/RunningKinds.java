@@ -115,7 +115,7 @@ final class RunningKinds {
                 new HeapBudget(survey::measure, System::nanoTime),
                 Acknowledgments.register(member, instances.process()),
                 followUps,
-                new CallerLimit(pools));
+                new CallerLimit(gates));
     }
 
     private FollowUpDelivery.@Nullable Kind findForFollowUps(String kind) {

@@ -73,6 +73,7 @@ public final class KindClient<S> implements OutboxRelay.Kind {
         pager = new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS);
         store.map(WorkerStore::outbox)
                 .ifPresent(outbox -> workers.onCommit.useOutbox(new OutboxWriter(outbox, client.rosters())));
+        workers.updater.limitWaits(shared.callers());
         ReplySource replies =
                 new ReplyWaiter(rosters, client, shared.acknowledgments(), workers.clock, CompletableFuture::new);
         rosters.open(

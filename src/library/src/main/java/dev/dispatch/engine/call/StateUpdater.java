@@ -8,11 +8,13 @@ import dev.dispatch.engine.model.state.StateCodec.Decoded;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.CauseChain;
+import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
@@ -46,6 +48,7 @@ final class StateUpdater<S> {
     private final WorkerEnlister<S> enlister;
     private final RosterAccess rosters;
     private final InstantSource clock;
+    private volatile CallerLimit callers = new CallerLimit(List.of());
 
     StateUpdater(
             WorkerEncoder<S> encoder,
@@ -60,6 +63,10 @@ final class StateUpdater<S> {
         this.clock = clock;
         this.kind = encoder.kind();
         this.commands = new UpdateCommands<>(kind, clock);
+    }
+
+    void limitWaits(CallerLimit limit) {
+        callers = limit;
     }
 
     S update(String name, UnaryOperator<S> change) {
@@ -139,7 +146,7 @@ final class StateUpdater<S> {
                 throw new WorkersUnavailableException(
                         "%s was busy for %d s, and is not updated".formatted(name, waited.toSeconds()), null);
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
+            callers.pause(pause);
         }
     }
 

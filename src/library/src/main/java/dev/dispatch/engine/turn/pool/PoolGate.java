@@ -1,6 +1,9 @@
 package dev.dispatch.engine.turn.pool;
 
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
@@ -40,10 +43,15 @@ public final class PoolGate {
         private final Lock head = new ReentrantLock(true);
 
         private final AtomicInteger waiting = new AtomicInteger();
+        private final Set<Thread> turns;
         private long firstEnteredAt;
         private boolean isWarm;
         private int inside;
         private long foundSlowAt;
+
+        private Lane(Set<Thread> turns) {
+            this.turns = turns;
+        }
 
         ApplicationPool pool() {
             return pool;
@@ -86,6 +94,7 @@ public final class PoolGate {
 
     final ApplicationPool pool;
     private final InstantSource clock;
+    private final List<Lane> lanes = new CopyOnWriteArrayList<>();
 
     /** The turns of all kinds that have entered, and have not ended yet. */
     private int turnsInside;
@@ -94,7 +103,7 @@ public final class PoolGate {
     private int expectedUse;
 
     // The turn that has entered last
-    private Lane lastLane = new Lane();
+    private Lane lastLane = new Lane(Set.of());
     private long lastEnteredAt;
     private boolean lastCountsAsQuick;
 
@@ -103,8 +112,16 @@ public final class PoolGate {
         this.clock = clock;
     }
 
-    Lane newLane() {
-        return new Lane();
+    /** {@code turns} is a view of the threads that run turns of the kind. */
+    Lane newLane(Set<Thread> turns) {
+        Lane lane = new Lane(turns);
+        lanes.add(lane);
+        return lane;
+    }
+
+    /** Whether a turn waits for a connection, here or inside the pool. */
+    boolean hasWaitingTurn() {
+        return lanes.stream().anyMatch(lane -> lane.waiting() > 0 || pool.countQueued(lane.turns) > 0);
     }
 
     /** Admits one turn if the rules allow it, and returns whether they do. */

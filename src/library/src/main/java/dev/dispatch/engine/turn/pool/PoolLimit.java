@@ -42,7 +42,7 @@ public final class PoolLimit {
 
     /** {@code maximum} is the {@code limit} in the settings of the kind. */
     public PoolLimit(List<PoolGate> gates, int maximum, InstantSource clock) {
-        this.lanes = gates.stream().map(PoolGate::newLane).toList();
+        this.lanes = gates.stream().map(gate -> gate.newLane(running)).toList();
         this.maximum = maximum;
         this.clock = clock;
         this.backoff = new PoolBackoff(maximum);

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -12,6 +13,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -277,7 +279,7 @@ class PoolLimitTests {
         AtomicInteger active = new AtomicInteger();
         AtomicInteger waiting = new AtomicInteger();
         PoolGate gate = new PoolGate(new ApplicationPool("", List.of(), () -> 10, active::get, waiting::get), clock);
-        PoolGate.Lane lane = gate.newLane();
+        PoolGate.Lane lane = gate.newLane(Set.of());
         while (gate.tryEnter(lane)) {
             waiting.set(active.incrementAndGet() == 3 ? 1 : 0);
         }
@@ -292,8 +294,8 @@ class PoolLimitTests {
     void slowKindLeavesAConnectionToKindsWithBriefQueries() {
         AtomicInteger active = new AtomicInteger();
         PoolGate gate = new PoolGate(new ApplicationPool("", List.of(), () -> 10, active::get, () -> 0), clock);
-        PoolGate.Lane slow = gate.newLane();
-        PoolGate.Lane brief = gate.newLane();
+        PoolGate.Lane slow = gate.newLane(Set.of());
+        PoolGate.Lane brief = gate.newLane(Set.of());
         while (gate.tryEnter(slow)) {
             active.incrementAndGet();
         }
@@ -388,6 +390,21 @@ class PoolLimitTests {
         assertThat(limitAfter(kind, 1_000)).isEqualTo(8);
         assertThat(limitAfter(kind, 5_000)).isEqualTo(19);
         assertThat(limitAfter(kind, 10_000)).isEqualTo(60);
+    }
+
+    @Test
+    void callerWithTheLastConnectionMayPauseUntilATurnNeedsIt() {
+        pool.setMaximumPoolSize(1);
+        PoolLimit kind = kind();
+        CallerLimit callers = new CallerLimit(gates);
+        begin(kind, 1, end::join);
+
+        new TransactionTemplate(new JdbcTransactionManager(pool)).executeWithoutResult(status -> {
+            callers.pause(1);
+            begin(kind, 1, () -> slowQuery(pool));
+            await().until(() -> threads.stream().anyMatch(PoolLimitTests::isQueued));
+            assertThatThrownBy(() -> callers.pause(1)).hasMessageContaining("Call outside the transaction");
+        });
     }
 
     @Test
