@@ -7,7 +7,7 @@ import dev.dispatch.worker.WorkersUnavailableException;
 /** Asks the store of a kind whether a message for an absent worker is a repeat. Thread-safe. */
 public interface KeyChecker {
 
-    KeyChecker WITHOUT_STORE = (message, keptSince) -> new KeyCheck(false, null, keptSince);
+    KeyChecker WITHOUT_STORE = (message, keptSince) -> KeyCheck.notFound(keptSince);
 
     /**
      * Checks a message that has a key. The roster must be asked first, because keys move from there to the store.

@@ -133,7 +133,7 @@ public final class KindClient<S> implements OutboxRelay.Kind {
                     || !store.keys()
                             .contains(
                                     kind.name(), name, Objects.requireNonNull(message.key()), workers.clock.millis())) {
-                return new KeyCheck(false, null, keptSince);
+                return KeyCheck.notFound(keptSince);
             }
         } catch (StoreException e) {
             throw new WorkersUnavailableException(
@@ -144,7 +144,9 @@ public final class KindClient<S> implements OutboxRelay.Kind {
                 ? Optional.empty()
                 : store.reader().findEnded(kind.name(), rosters.key(name), name, keptSince);
         return new KeyCheck(
-                true, ended.map(last -> WorkerEntry.of(last).state()).orElse(null), keptSince);
+                KeyCheck.Result.STORED,
+                ended.map(last -> WorkerEntry.of(last).state()).orElse(null),
+                keptSince);
     }
 
     /** See {@link StateUpdater#edit}. */

@@ -66,7 +66,8 @@ record MessageSender<S>(
             try {
                 key = keys.check(message, 0);
             } catch (WorkersUnavailableException e) {
-                log.debug("A committed message for {} has no place to wait; sending it unchecked", message.name(), e);
+                log.debug("A committed message for {} waits in its roster for the check of its key", message.name(), e);
+                key = KeyCheck.FAILED;
             }
         }
         rosters.change(message.name(), new MessageCommand.Forward(message, initial, key, clock.millis()));
@@ -89,8 +90,8 @@ record MessageSender<S>(
     private void deliver(Message message) {
         WorkerKind<S> kind = encoder.kind();
         rosters.reserve(message.heapBytes());
-        KeyCheck key = new KeyCheck(
-                false, null, clock.millis() - kind.settings().keepEnded().toMillis());
+        KeyCheck key =
+                KeyCheck.notFound(clock.millis() - kind.settings().keepEnded().toMillis());
         SendResult result = offer(message, null, key);
         if (result == SendResult.NO_WORKER && message.key() != null) {
             key = keys.check(message, key.keptSince());

@@ -88,7 +88,7 @@ final class MailMerge {
         keys.sort(Comparator.comparingLong(UsedKey::expiresAt));
         replies.sort(Comparator.comparingLong(Reply::at));
         return new MessageHandler.Snapshot(
-                ordered, lastPosition, replies, keys, followUps, receipts, List.copyOf(unreported), List.of());
+                ordered, lastPosition, replies, keys, followUps, receipts, List.copyOf(unreported));
     }
 
     /** A running message must stay the first in its mailbox. */

@@ -14,10 +14,8 @@ import dev.dispatch.grid.roster.NameIndex;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -32,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A message that cannot be handled becomes a dead letter, so none is dropped silently.
  * A repeat for an absent worker is {@linkplain #dropRepeat dropped} before it can create a worker, or count as a dead letter.
- * So the mailbox of a finished worker stays without a worker until the store has {@linkplain #passOn checked} its first key.
+ * So while nobody has checked its key, such a message waits: in a mailbox without a worker for {@link #passOn}, or as a hidden dead letter for {@link
+ * #settle}. The status of the message says so, and is stored.
  */
 public final class MessageHandler {
     public static final String TERMINATED = "The worker was terminated";
@@ -58,8 +57,7 @@ public final class MessageHandler {
             List<UsedKey> keys,
             List<FollowUp> followUps,
             List<UsedKey> receipts,
-            List<UUID> unreported,
-            List<Message> unchecked) {}
+            List<UUID> unreported) {}
 
     private final Roster roster;
     private final EntryColumns workers;
@@ -77,9 +75,6 @@ public final class MessageHandler {
 
     /** The dead letters that no home has heard of. They can arise while the roster has no home, such as right after a load. */
     private final Set<UUID> unreported = new LinkedHashSet<>();
-
-    /** The dead letters of ended workers that stay hidden, because the store may have their keys. They have callers, but no bodies. */
-    private final Map<UUID, Message> unchecked = new LinkedHashMap<>();
 
     /** The names that have a mailbox but no worker. {@link #refresh} derives them. */
     private final Set<String> vacant = new LinkedHashSet<>();
@@ -120,7 +115,12 @@ public final class MessageHandler {
             if (changes.isCallerWaiting()) {
                 home.deferUntil(now + DueTurns.SAVE_RECHECK_MILLIS);
             }
-            changes.messageArrived(append(message, initial, now));
+            boolean awaitsCheck =
+                    key.result() == KeyCheck.Result.FAILED && workers.find(message.name()) == NameIndex.ABSENT;
+            changes.messageArrived(append(message, awaitsCheck ? null : initial, now));
+            if (awaitsCheck) {
+                home.askForExchange();
+            }
             if (!changes.isCallerWaiting()) {
                 wakeIfDue(message.name(), now);
             }
@@ -132,7 +132,7 @@ public final class MessageHandler {
     public boolean forward(Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now) {
         SendResult result = send(message, initial, key, limit, now);
         if (result == SendResult.NO_WORKER) {
-            giveUp(message, "There is no such worker", now);
+            giveUp(message, "There is no such worker", key, now);
         }
         return result != SendResult.FULL;
     }
@@ -144,8 +144,9 @@ public final class MessageHandler {
         return mailboxes.of(name).size() < limit ? SendResult.ACCEPTED : SendResult.FULL;
     }
 
+    /** If the worker is absent and {@code initial} is null, the message waits for {@link #passOn}. */
     Envelope append(Message message, @Nullable NewWorker initial, long now) {
-        boolean creates = initial != null && create(initial, now);
+        boolean creates = initial != null ? create(initial, now) : workers.find(message.name()) == NameIndex.ABSENT;
         Envelope.Status status =
                 creates && mailboxes.first(message.name()) == null ? Envelope.Status.CREATING : Envelope.Status.WAITING;
         Envelope envelope = new Envelope(message, mailboxes.lastPosition() + 1, status, now);
@@ -395,9 +396,13 @@ public final class MessageHandler {
     // Dead letters
 
     /** Makes a dead letter of a message that was in no mailbox. */
-    public void giveUp(Message message, String reason, long now) {
-        addDeadLetter(
-                new Envelope(message, mailboxes.lastPosition() + 1, Envelope.Status.WAITING, now), reason, 0, now);
+    public void giveUp(Message message, String reason, KeyCheck key, long now) {
+        Envelope envelope = new Envelope(message, mailboxes.lastPosition() + 1, Envelope.Status.WAITING, now);
+        if (key.result() == KeyCheck.Result.FAILED) {
+            addUnchecked(envelope, reason, now);
+        } else {
+            addDeadLetter(envelope, reason, 0, now);
+        }
     }
 
     void giveUpFirst(int slot, String reason, long now) {
@@ -414,32 +419,40 @@ public final class MessageHandler {
                 remove(first);
                 continue;
             }
-            if (needsStore(first)) {
-                unchecked.put(first.id(), first.withBody(new byte[0]).message());
-                home.askForExchange();
-            }
             mailboxes.remove(first);
-            addDeadLetter(first, reason, 0, now);
+            if (needsStore(first)) {
+                addUnchecked(first, reason, now);
+            } else {
+                addDeadLetter(first, reason, 0, now);
+            }
         }
         refresh(name);
     }
 
-    /** The messages that wait for {@link #settle}. */
+    private void addUnchecked(Envelope envelope, String reason, long now) {
+        Envelope hidden = envelope.unchecked(reason, now);
+        mailboxes.add(hidden);
+        changes.mailChanged(hidden);
+        home.askForExchange();
+    }
+
+    /** The messages that wait for {@link #settle}, without their bodies. */
     public Stream<Message> unchecked() {
-        return unchecked.values().stream();
+        return mailboxes.unchecked().stream()
+                .map(each -> each.withBody(new byte[0]).message());
     }
 
     /** Drops a dead letter that has waited for the check of its key, or else lets it appear. Idempotent. */
     public void settle(UUID id, KeyCheck key, long now) {
-        Message message = unchecked.remove(id);
-        if (message == null) {
+        Envelope hidden = mailboxes.findDeadLetter(id);
+        if (hidden == null || hidden.status() != Envelope.Status.UNCHECKED) {
             return;
         }
-        Envelope dead = Objects.requireNonNull(mailboxes.findDeadLetter(id));
-        if (dropRepeat(message, null, key, now)) {
-            remove(dead);
+        if (dropRepeat(hidden.message(), null, key, now)) {
+            remove(hidden);
         } else {
-            announce(message, dead, 0, now);
+            mailboxes.remove(hidden);
+            addDeadLetter(hidden, hidden.failure(), 0, now);
         }
     }
 
@@ -448,13 +461,7 @@ public final class MessageHandler {
         Envelope dead = envelope.dead(reason, now);
         mailboxes.add(dead);
         changes.mailChanged(dead);
-        if (!unchecked.containsKey(dead.id())) {
-            announce(envelope.message(), dead, token, now);
-        }
-    }
-
-    private void announce(Message message, Envelope dead, long token, long now) {
-        reply(message, token, null, dead.failure(), now);
+        reply(envelope.message(), token, null, reason, now);
         if (!isHidden(dead)) {
             report(dead);
         }
@@ -474,16 +481,17 @@ public final class MessageHandler {
                         .filter(Objects::nonNull)
                         .toList();
         unreported.clear();
-        return home.takeNews(deadLetters, followUps.report(now) || !unchecked.isEmpty() || !vacant.isEmpty());
+        return home.takeNews(
+                deadLetters, followUps.report(now) || !mailboxes.unchecked().isEmpty() || !vacant.isEmpty());
     }
 
     boolean isHidden(Envelope deadLetter) {
-        return replies.find(deadLetter.id()) != null || unchecked.containsKey(deadLetter.id());
+        return replies.find(deadLetter.id()) != null || deadLetter.status() == Envelope.Status.UNCHECKED;
     }
 
     /** Counts the hidden dead letters by their replies, which expire within seconds. Dead letters can pile up. */
     long countHidden() {
-        return unchecked.size()
+        return mailboxes.unchecked().size()
                 + replies.all().stream()
                         .filter(reply -> mailboxes.findDeadLetter(reply.message()) != null)
                         .count();
@@ -604,8 +612,7 @@ public final class MessageHandler {
                 keys.all(),
                 followUps.all().toList(),
                 applied.receipts.all(),
-                List.copyOf(unreported),
-                unchecked().toList());
+                List.copyOf(unreported));
     }
 
     void restore(Snapshot snapshot) {
@@ -619,6 +626,5 @@ public final class MessageHandler {
         snapshot.followUps().forEach(followUps::add);
         snapshot.receipts().forEach(applied.receipts::add);
         unreported.addAll(snapshot.unreported());
-        snapshot.unchecked().forEach(message -> unchecked.put(message.id(), message));
     }
 }

@@ -291,6 +291,41 @@ class MessagesInClusterTests {
                 .hasMessageContaining("Cannot check the idempotency key");
     }
 
+    @Test
+    void committedMessagesForAbsentWorkersAwaitTheCheckOfTheirKeys() {
+        var first = start("first", STORE);
+        Workers<String> texts = texts(first);
+        for (String name : ORDERS) {
+            texts.enlist(name, "");
+            texts.call(name, PAYMENT);
+            texts.call(name, new Append("finish"));
+        }
+        awaitRows("dispatch_workers WHERE finished = 1", 2);
+        String select =
+                "SELECT name, state, enlisted_at, ended_at FROM dispatch_workers WHERE name LIKE '%Order' ORDER BY name";
+        var records = jdbc.queryForList(select);
+        // This transaction cannot reach the outbox
+        TransactionTemplate elsewhere =
+                new TransactionTemplate(new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+
+        isAway = true;
+        elsewhere.executeWithoutResult(status -> Stream.of("Order", "?Order", "New", "?New")
+                .forEach(name -> texts.onCommit().send(name, PAYMENT)));
+        isAway = false;
+
+        awaitState(texts, "New", "paid ");
+        awaitRows("dispatch_messages WHERE name = '?New' AND status = 'DEAD'", 1);
+        awaitRows("dispatch_messages", 1);
+        assertThat(jdbc.queryForList(select)).isEqualTo(records);
+        first.close();
+
+        // What a crash of all instances leaves before the check
+        jdbc.update("UPDATE dispatch_messages SET name = '?Order', status = 'UNCHECKED',"
+                + " roster = (SELECT roster FROM dispatch_workers WHERE name = '?Order')");
+        start("last", STORE);
+        awaitRows("dispatch_messages", 0);
+    }
+
     private void awaitRows(String table, int count) {
         await().untilAsserted(() ->
                 assertThat(jdbc.queryForList("SELECT name FROM " + table)).hasSize(count));

@@ -178,6 +178,43 @@ class MailboxTests {
         assertThat(awaitingSuccessor().id()).isEqualTo(first.id());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void messageOfATerminatedWorkerStillAwaitsItsCheckAfterALoad(boolean isRepeat) {
+        useStore();
+        send("a");
+        roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), now);
+        List<Envelope> saved = checkpoint().mail().messages();
+        roster = WorkerRoster.stored(Mark.NONE, 8);
+        saved.forEach(roster.messages()::restore);
+        roster.finishLoad(true, now);
+        assertThat(deadLetters()).isEmpty();
+        assertThat(roster.messages().takeNews(now).hasFollowUps()).isTrue();
+
+        roster.messages().settle(saved.get(0).id(), isRepeat ? KeyCheck.STORED : KeyCheck.NONE, now);
+
+        assertThat(deadLetters()).hasSize(isRepeat ? 0 : 1);
+        assertThat(checkpoint().mail().messages())
+                .map(Envelope::status)
+                .isEqualTo(isRepeat ? List.of() : List.of(Envelope.Status.DEAD));
+    }
+
+    @Test
+    void onlyTheFirstUncheckedMessageCanUndoItsWorker() {
+        useStore();
+        for (String text : List.of("new", "repeat")) {
+            Message message = new Message(UUID.randomUUID(), "Ada", text, new byte[0], text, now, null, null);
+            roster.messages().forward(message, ADA, KeyCheck.FAILED, 10, now);
+        }
+        assertThat(roster.find("Ada")).isNull();
+
+        roster.messages().passOn(awaitingSuccessor(), KeyCheck.NONE, ADA, now);
+        handle();
+        end(begin(), Outcome.DUPLICATE);
+
+        assertThat(roster.find("Ada")).isNotNull();
+    }
+
     @Test
     void repeatedRowOfTheOutboxDoesNotHoldAReleasedWorker() {
         useStore();

@@ -176,7 +176,7 @@ final class SimulatedInstance {
             boolean isStored = store != null
                     && store.contains(
                             kind.name(), message.name(), Objects.requireNonNull(message.key()), clock.millis());
-            return new KeyCheck(isStored, null, keptSince);
+            return new KeyCheck(isStored ? KeyCheck.Result.STORED : KeyCheck.Result.NOT_FOUND, null, keptSince);
         } catch (StoreException e) {
             throw new WorkersUnavailableException(SimulatedSenders.UNCHECKED, e);
         }

@@ -23,6 +23,8 @@ public record Envelope(
          * removed if the message is a repeat.
          */
         CREATING,
+        /** Its worker has ended. The message becomes a dead letter, unless the store has its key. */
+        UNCHECKED,
         /** Is a dead letter. */
         DEAD
     }
@@ -46,8 +48,9 @@ public record Envelope(
         return id();
     }
 
+    /** Whether the message has left its mailbox for the dead letters, where it may still be hidden. */
     public boolean isDead() {
-        return status == Status.DEAD;
+        return status == Status.DEAD || status == Status.UNCHECKED;
     }
 
     public Envelope with(Status other) {
@@ -77,6 +80,11 @@ public record Envelope(
 
     public Envelope dead(String reason, long now) {
         return new Envelope(message.withoutCaller(), position, Status.DEAD, now, attempts, failingSince, reason);
+    }
+
+    /** Like {@link #dead}, but keeps the caller, whose reply depends on the check. */
+    public Envelope unchecked(String reason, long now) {
+        return new Envelope(message, position, Status.UNCHECKED, now, attempts, failingSince, reason);
     }
 
     long heapBytes() {

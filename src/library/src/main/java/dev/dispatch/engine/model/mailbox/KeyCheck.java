@@ -5,13 +5,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a roster needs from outside to drop a repeat for an absent worker.
  *
- * @param isStored whether the store is known to have the idempotency key
+ * @param result what the store has said about the idempotency key
  * @param lastState of the ended worker in the store; null if it is not kept, or if no caller waits for it
  * @param keptSince a worker that has ended before this time is no longer kept, in epoch milliseconds
  */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
-public record KeyCheck(boolean isStored, byte @Nullable [] lastState, long keptSince) {
+public record KeyCheck(Result result, byte @Nullable [] lastState, long keptSince) {
 
-    public static final KeyCheck NONE = new KeyCheck(false, null, 0);
-    public static final KeyCheck STORED = new KeyCheck(true, null, 0);
+    public static final KeyCheck NONE = new KeyCheck(Result.NOT_FOUND, null, 0);
+    public static final KeyCheck STORED = new KeyCheck(Result.STORED, null, 0);
+    public static final KeyCheck FAILED = new KeyCheck(Result.FAILED, null, 0);
+
+    public enum Result {
+        /** The store lacks the key, or need not be asked. */
+        NOT_FOUND,
+        STORED,
+        /** The store has not answered, and the sender cannot be refused. */
+        FAILED
+    }
+
+    public static KeyCheck notFound(long keptSince) {
+        return new KeyCheck(Result.NOT_FOUND, null, keptSince);
+    }
+
+    public boolean isStored() {
+        return result == Result.STORED;
+    }
 }

@@ -24,6 +24,7 @@ public final class Mailboxes {
     private final Map<String, Deque<Envelope>> byName = new LinkedHashMap<>();
     private final Map<UUID, Envelope> deadLetters = new LinkedHashMap<>();
     private final Set<UUID> waiting = new HashSet<>();
+    private final Map<UUID, Envelope> unchecked = new LinkedHashMap<>();
 
     /** For each time of sending, the number of mailboxes whose first message has that time. */
     private final NavigableMap<Long, Integer> firstsBySentAt = new TreeMap<>();
@@ -38,6 +39,9 @@ public final class Mailboxes {
         if (envelope.isDead()) {
             deadLetters.put(envelope.id(), envelope);
             deadBytes += envelope.heapBytes();
+            if (envelope.status() == Envelope.Status.UNCHECKED) {
+                unchecked.put(envelope.id(), envelope);
+            }
         } else {
             Deque<Envelope> mailbox = byName.computeIfAbsent(envelope.name(), name -> new ArrayDeque<>(2));
             if (mailbox.isEmpty()) {
@@ -54,6 +58,7 @@ public final class Mailboxes {
     public void remove(Envelope envelope) {
         if (envelope.isDead()) {
             deadLetters.remove(envelope.id());
+            unchecked.remove(envelope.id());
             deadBytes -= envelope.heapBytes();
         } else {
             Deque<Envelope> mailbox = Objects.requireNonNull(byName.get(envelope.name()));
@@ -140,6 +145,11 @@ public final class Mailboxes {
 
     public Collection<Envelope> deadLetters() {
         return Collections.unmodifiableCollection(deadLetters.values());
+    }
+
+    /** The dead letters that wait for the check of their keys. */
+    public Collection<Envelope> unchecked() {
+        return Collections.unmodifiableCollection(unchecked.values());
     }
 
     /** All waiting messages and dead letters. */

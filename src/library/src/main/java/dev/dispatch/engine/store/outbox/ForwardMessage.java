@@ -21,7 +21,7 @@ public record ForwardMessage(
     public Integer run(WorkerRoster roster) {
         boolean isTaken = roster.messages().forward(message, initial, key, limit, now);
         if (!isTaken && isTerminated && !roster.messages().dropRepeat(message, null, key, now)) {
-            roster.messages().giveUp(message, MessageHandler.TERMINATED, now);
+            roster.messages().giveUp(message, MessageHandler.TERMINATED, key, now);
         }
         return isTaken || isTerminated ? 1 : 0;
     }
