@@ -28,17 +28,13 @@ public final class OutboxHandler {
         return apply(row, from, change, isFollowed, true, now);
     }
 
-    /** Like {@link WorkerRoster#applyOutboxRow}. But a message that must wait releases its worker, because only the worker can make room for it. */
-    public boolean applyMessage(OutboxReceipt row, Mark from, BooleanSupplier change, boolean isFollowed, long now) {
-        return apply(row, from, change, isFollowed, false, now);
-    }
-
     /** Whether this replica has applied a row that no save has deleted yet. */
     public boolean hasApplied(OutboxReceipt row) {
         return changes.log().hasReceipt(row);
     }
 
-    private boolean apply(
+    /** Like {@link WorkerRoster#applyOutboxRow}. A row that waits for room must not hold its worker, whose turns may make that room. */
+    public boolean apply(
             OutboxReceipt row,
             Mark from,
             BooleanSupplier change,

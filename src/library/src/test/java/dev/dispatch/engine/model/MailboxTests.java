@@ -323,7 +323,7 @@ class MailboxTests {
     void rowOfAHandledMessageStaysInTheOutboxWhileItsWorkerIsRejected() {
         useStore();
         OutboxReceipt row = new OutboxReceipt("Ada", 1, now);
-        roster.outbox().applyMessage(row, roster.saveLog().storedMark(), () -> send("a") > 0, false, now);
+        roster.outbox().apply(row, roster.saveLog().storedMark(), () -> send("a") > 0, false, false, now);
         completeWithoutEffects(begin());
 
         roster.saveLog().reject(List.of(new RejectedWorker("Ada", "too long")));

@@ -193,8 +193,8 @@ class ApplicationDatabaseTests {
                 new NewWorker(
                         name, "\"🦸\"".getBytes(StandardCharsets.UTF_8), WorkerEntry.Deadline.planned(2, 3), "trace"));
         Supplier<List<PendingRow>> rows = () -> new OutboxTable(table.database())
-                .readOldest(Set.of(SITES), 9, false)
-                .orElseThrow();
+                .readNewest(Set.of(SITES), 9, false)
+                .rows();
         TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(pool));
         transaction.executeWithoutResult(
                 status -> Stream.of("ada", "Ada", "Adá").map(row).forEach(outbox::add));

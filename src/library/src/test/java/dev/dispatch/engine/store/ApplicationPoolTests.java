@@ -284,9 +284,9 @@ class ApplicationPoolTests {
             });
 
             assertThat(new OutboxTable(table.database())
-                            .readOldest(Set.of(sites), 1, false)
-                            .orElseThrow())
-                    .singleElement()
+                            .readNewest(Set.of(sites), 9, false)
+                            .rows())
+                    .first()
                     .matches(PendingRow::isFollowed);
         }
     }

@@ -211,7 +211,7 @@ class MailStoreTests {
                 .add(new OutboxRow(0, SITES, OutboxRow.Operation.SEND, 1, "Ada", null, ODD_MESSAGE));
 
         OutboxTable outbox = new OutboxTable(table.database());
-        List<PendingRow> rows = outbox.readOldest(Set.of(SITES), 9, false).orElseThrow();
+        List<PendingRow> rows = outbox.readNewest(Set.of(SITES), 9, false).rows();
 
         assertThat(rows)
                 .map(PendingRow::message)

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -86,6 +88,55 @@ class MessageRelayTests {
         assertThat(site.relay.isDue()).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void committedRowOvertakesAFanOut(int pagesBefore) {
+        RelayedRoster site = new RelayedRoster(table, 9);
+        List<String> targets = numbers(5 * OutboxRelay.PAGE).stream()
+                .map(number -> "Target " + number)
+                .toList();
+        site.add(targets.stream()
+                .map(name -> TestMail.send(SITES, TestMail.message(name, 0)))
+                .toList());
+        numbers(pagesBefore).forEach(page -> site.step());
+
+        site.send(SITES, "Zoe", 1);
+        site.step();
+
+        assertThat(site.take("Zoe")).hasSize(1);
+        assertThat(targets).anyMatch(name -> site.roster.find(name) == null);
+        site.runFor(100);
+        assertThat(targets).map(site::take).containsOnly(numbers(1));
+    }
+
+    @Test
+    void steadyCommitsStarveNoOlderRow() {
+        RelayedRoster site = new RelayedRoster(table, 9);
+        site.send(SITES, "Zoe", 1);
+
+        for (int page = 0; page < 4; page++) {
+            String prefix = "Page " + page + ", row ";
+            site.add(numbers(BACKLOG).stream()
+                    .map(number -> new OutboxRow(0, SITES, OutboxRow.Operation.RUN, 1, prefix + number, null))
+                    .toList());
+            site.step();
+        }
+
+        assertThat(site.take("Zoe")).hasSize(1);
+    }
+
+    @Test
+    void busyRelayPausesOnlyForItsSave() {
+        RelayedRoster site = new RelayedRoster(table, 9);
+        numbers(40).forEach(number -> site.send(SITES, "Target " + number, 1));
+        long start = site.now;
+
+        site.step();
+
+        assertThat(site.relay.isBusy()).isTrue();
+        assertThat(site.now - start).isLessThanOrEqualTo(20);
+    }
+
     @Test
     void terminateThatCommitsLateTurnsABacklogIntoDeadLetters() {
         RelayedRoster site = new RelayedRoster(table, 3);
@@ -132,7 +183,7 @@ class MessageRelayTests {
 
         site.runFor(500);
 
-        assertThat(site.commands).map(command -> command.changes().size()).containsExactly(9, 1, 3);
+        assertThat(site.commands).map(command -> command.changes().size()).containsExactly(9 + 1, 3);
         assertThat(site.take("Ada")).isEqualTo(numbers(12));
     }
 

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
-import dev.dispatch.engine.store.outbox.OutboxTable;
-import dev.dispatch.engine.store.outbox.PendingRow;
-import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.ApplicationDatabase;
@@ -16,7 +13,6 @@ import dev.dispatch.testing.Slow;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -32,7 +28,6 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 class QueryPlanTests {
     private static final RosterId MAILS = new RosterId("mails", 0);
     private static final int ROWS = 4_000;
-    private static final int PAGE = 50;
 
     /** The driver prepares a statement at its fifth run, and the server keeps a plan after five more. */
     private static final int WARM_UP = 15;
@@ -66,13 +61,14 @@ class QueryPlanTests {
         sql.execute("ANALYZE dispatch_outbox");
         sql.execute("DELETE FROM dispatch_outbox");
         sql.execute(vacuum + " dispatch_outbox, dispatch_workers");
+        RelayedRoster site = new RelayedRoster(table, 10);
         for (int run = 0; run < WARM_UP; run++) {
             commit(1, 1);
-            relay();
+            relay(site);
         }
         commit(ROWS, names);
 
-        assertThat(rowsRead(this::relay)).isBetween((long) ROWS, 15L * ROWS);
+        assertThat(rowsRead(() -> relay(site))).isBetween((long) ROWS, 15L * ROWS);
         assertThat(sql.queryForObject(
                         "SELECT idx_blks_hit FROM pg_statio_user_tables WHERE relname = 'dispatch_outbox'", Long.class))
                 .as("pages of indexes")
@@ -139,6 +135,23 @@ class QueryPlanTests {
     }
 
     @Test
+    void commitsBesideManyFullMailboxesReadFewRows() {
+        RelayedRoster site = new RelayedRoster(table, 1);
+        IntStream.range(0, 200).forEach(number -> site.send(OpenStores.SITES, "Stalled " + number, 40));
+        site.runFor(5_000);
+        long now = site.now;
+        Runnable deliver = () -> {
+            site.now = now; // so no retry becomes due
+            site.send(OpenStores.SITES, "Eve", 1);
+            site.step();
+            assertThat(site.take("Eve")).hasSize(1);
+        };
+        IntStream.range(0, WARM_UP).forEach(run -> deliver.run());
+
+        assertThat(rowsRead(deliver)).isLessThan(200);
+    }
+
+    @Test
     void removalsAndKeysReadNoOtherRows() {
         Runnable handle = () -> {
             TestMail.commit(table, MAILS, TestMail.removals(TestMail.waiting("Ada", 0, 2)));
@@ -161,24 +174,14 @@ class QueryPlanTests {
     private void commit(int rows, int names) {
         sql.update("""
                 INSERT INTO dispatch_outbox (kind, roster, name, operation, created_at, state, next_turn_at, schedule) \
-                SELECT 'mails', 0, 'Mail ' || n % ?, 'ENLIST', 1, '{}', 0, 0 FROM generate_series(1, ?) n""", names, rows);
+                SELECT 'sites', 5, 'Mail ' || n % ?, 'ENLIST', 1, '{}', 0, 0 FROM generate_series(1, ?) n""", names, rows);
     }
 
     /** Empties the outbox with the statements of the relay and the saves. */
-    private void relay() {
-        List<PendingRow> rows = new OutboxTable(table.database())
-                .readOldest(Set.of(MAILS), PAGE, false)
-                .orElseThrow();
-        while (!rows.isEmpty()) {
-            List<OutboxReceipt> page = rows.stream().map(PendingRow::receipt).toList();
-            Checkpoints.save(
-                    table,
-                    Map.of(MAILS, page.stream().map(row -> ended(row.name())).toList()),
-                    Map.of(MAILS, page));
-            rows = new OutboxTable(table.database())
-                    .readOldest(Set.of(MAILS), PAGE, true)
-                    .orElseThrow();
-        }
+    private static void relay(RelayedRoster site) {
+        do {
+            site.step();
+        } while (site.relay.isDue());
     }
 
     private static WorkerSnapshot ended(String name) {

@@ -85,13 +85,13 @@ class ReadReplicaTests {
                 .as("an ordinary read")
                 .containsExactly("Applied");
         assertThat(new OutboxTable(table.database())
-                        .readOldest(Set.of(ITEMS), 9, false)
-                        .orElseThrow())
+                        .readNewest(Set.of(ITEMS), 9, false)
+                        .rows())
                 .map(each -> each.worker().name())
                 .containsExactly("Waiting");
         assertThat(new OutboxTable(table.database())
-                        .readOldest(Set.of(ITEMS), 9, true)
-                        .orElseThrow())
+                        .readNewest(Set.of(ITEMS), 9, true)
+                        .rows())
                 .map(each -> each.worker().name())
                 .containsExactly("Waiting");
         assertThat(outbox.addBehindOthers(run("Waiting"))).isTrue();

@@ -1,23 +1,33 @@
 package dev.dispatch.engine.store.outbox;
 
+import static dev.dispatch.grid.roster.ProcessedCommands.NO_ID;
+
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.MessageHandler;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.NewWorkers;
 import dev.dispatch.engine.model.OutboxHandler;
+import dev.dispatch.engine.model.OutboxRow.Operation;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.grid.roster.OutboxReceipt;
+import dev.dispatch.grid.roster.WorkerSelection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Applies rows of the outbox, and answers the ordinal of a {@link Result} for each; see {@link WorkerRoster#applyOutboxRow}. */
-public record ApplyOutbox(Mark from, List<Change> changes, long now, long clusterTime)
+/**
+ * Applies rows of the outbox, and answers the ordinal of a {@link Result} for each. Their receipts deduplicate the rows; see {@link
+ * WorkerRoster#applyOutboxRow}.
+ *
+ * @param limit of a mailbox
+ */
+public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, long clusterTime)
         implements WorkerCommand<long[]> {
-
-    /** Any answer of a command. */
-    public static final int ANY = -1;
 
     public enum Result {
         WAITING,
@@ -26,25 +36,31 @@ public record ApplyOutbox(Mark from, List<Change> changes, long now, long cluste
         APPLIED
     }
 
+    /** What the relay has found out about a row, so that all replicas decide alike. */
+    public enum Verdict {
+        READY,
+        /** The heaps are full. The row waits, unless a later row terminates its worker. */
+        NO_ROOM,
+        /** The instance of the relay cannot apply the row. */
+        UNREADABLE
+    }
+
     /**
-     * What a row asks for.
+     * A row with what the roster cannot know by itself.
      *
      * @param previous the row of the same worker that must be applied first; null if the outbox has none. So a backup that has missed
      *     a command keeps the order
-     * @param command null if the sender cannot apply the row, which then waits
-     * @param expected the answer of the command if the row is done
-     * @param releasesWorker whether the worker takes turns while this row waits, because the row waits for room
+     * @param replacement the command for a put whose worker exists; else null
      */
     public record Change(
-            OutboxReceipt row,
+            PendingRow row,
             @Nullable OutboxReceipt previous,
-            @Nullable RosterCommand<Integer> command,
-            int expected,
-            boolean releasesWorker,
-            boolean isFollowed) {
+            Verdict verdict,
+            @Nullable UpdateWorker replacement,
+            KeyCheck key) {
 
-        private boolean tryOn(WorkerRoster roster) {
-            return command != null && (command.run(roster) == expected || expected == ANY);
+        private boolean waitsForRoom() {
+            return verdict == Verdict.NO_ROOM && !row.isTerminated();
         }
     }
 
@@ -56,9 +72,10 @@ public record ApplyOutbox(Mark from, List<Change> changes, long now, long cluste
         Set<String> blocked = new HashSet<>();
         for (int index = 0; index < results.length; index++) {
             Change change = changes.get(index);
-            Result result = blocked.contains(change.row().name()) ? Result.WAITING : apply(change, roster);
+            String name = change.row().receipt().name();
+            Result result = blocked.contains(name) ? Result.WAITING : apply(change, roster);
             if (result == Result.WAITING) {
-                blocked.add(change.row().name());
+                blocked.add(name);
             }
             results[index] = result.ordinal();
         }
@@ -67,14 +84,57 @@ public record ApplyOutbox(Mark from, List<Change> changes, long now, long cluste
 
     private Result apply(Change change, WorkerRoster roster) {
         OutboxHandler outbox = roster.outbox();
+        PendingRow row = change.row();
         if (change.previous() != null && !outbox.hasApplied(change.previous())) {
             return Result.WAITING;
         }
-        Result success = outbox.hasApplied(change.row()) ? Result.REPEATED : Result.APPLIED;
-        BooleanSupplier attempt = () -> change.tryOn(roster);
-        boolean isApplied = change.releasesWorker()
-                ? outbox.applyMessage(change.row(), from, attempt, change.isFollowed(), now)
-                : roster.applyOutboxRow(change.row(), from, attempt, change.isFollowed(), now);
+        Result success = outbox.hasApplied(row.receipt()) ? Result.REPEATED : Result.APPLIED;
+        boolean holdsWhileWaiting = !row.is(Operation.SEND) && !change.waitsForRoom();
+        boolean isApplied = outbox.apply(
+                row.receipt(), from, () -> tryOn(roster, change), row.isFollowed(), holdsWhileWaiting, now);
         return isApplied ? success : Result.WAITING;
+    }
+
+    /** Returns false if the row must wait. */
+    private boolean tryOn(WorkerRoster roster, Change change) {
+        PendingRow row = change.row();
+        String name = row.receipt().name();
+        if (change.verdict() == Verdict.UNREADABLE) {
+            return false;
+        }
+        if (change.waitsForRoom()) {
+            return row.is(Operation.ENLIST) && roster.findAsStored(name) != null; // a taken name needs no room
+        }
+        switch (Operation.valueOf(row.operation())) {
+            case SEND -> {
+                return forward(roster.messages(), change);
+            }
+            case PUT -> {
+                UpdateWorker replacement = change.replacement();
+                return replacement == null ? enlist(roster, row) : !replacement.isConflict(replacement.run(roster));
+            }
+            case ENLIST -> enlist(roster, row);
+            case RUN -> roster.control(NO_ID, WorkerSelection.named(List.of(name)), WorkerRoster.Control.RUN, now);
+            case TERMINATE -> roster.terminate(NO_ID, WorkerSelection.named(List.of(name)), now);
+        }
+        return true;
+    }
+
+    private static boolean enlist(WorkerRoster roster, PendingRow row) {
+        return roster.enlist(NO_ID, NewWorkers.of(List.of(row.worker())), row.enlistAt()) > 0;
+    }
+
+    /** Neither a full mailbox nor a full heap may delay a terminate, which would turn the message into a dead letter anyway. */
+    private boolean forward(MessageHandler messages, Change change) {
+        PendingRow row = change.row();
+        Message message = Objects.requireNonNull(row.message());
+        NewWorker initial = row.worker().state().length == 0 ? null : row.worker();
+        if (messages.forward(message, initial, change.key(), change.verdict() == Verdict.READY ? limit : 0, now)) {
+            return true;
+        }
+        if (row.isTerminated() && !messages.dropRepeat(message, null, change.key(), now)) {
+            messages.giveUp(message, MessageHandler.TERMINATED, change.key(), now);
+        }
+        return row.isTerminated();
     }
 }

@@ -1,8 +1,9 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.grid.roster.RosterId;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -11,19 +12,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which rows the relay gets next. Not thread-safe.
  *
- * <p>Usually these are the oldest rows, which takes one query. A row with a low id can commit late, so that query has no offset. It would
- * therefore pass a backlog again and again, also one of another instance. While there is a backlog, an {@link OutboxSweep} reads instead.
+ * <p>Each page has the newest rows, so a row that has just committed waits for no backlog of other workers. Usually these are all rows, and
+ * one query is enough. Otherwise an {@link OutboxSweep} adds older rows, but only if some of them are new to the relay, or are due for a retry.
  */
 final class OutboxCursor implements OutboxRelay.PageReader {
-
     private final OutboxTable table;
     private final InstantSource clock;
     private final LastRowsCache lastRows = new LastRowsCache();
-
     private @Nullable OutboxSweep sweep;
+
+    /** Whether the outbox may have rows that neither a page has had, nor the present sweep will reach. */
+    private boolean hasUnseenRows;
+
+    /** Whether so many rows wait that it is not worth reading a whole page of the newest ones. */
     private boolean isCongested;
-    private boolean wasPageFull;
-    private long probedAt;
+
+    /** The highest id that the last page has seen. */
+    private long seenId;
+
+    private boolean wasFull;
 
     OutboxCursor(OutboxTable table, InstantSource clock) {
         this.table = table;
@@ -32,51 +39,52 @@ final class OutboxCursor implements OutboxRelay.PageReader {
 
     @Override
     public boolean mayHaveRows() {
-        return probe() > 0;
-    }
-
-    /** Looks for a backlog of messages in all rosters, and returns the number of rows that it has seen. */
-    private int probe() {
-        List<String> oldest = table.oldestOperations(OutboxRelay.PAGE);
-        probedAt = clock.millis();
-        isCongested |= oldest.size() == OutboxRelay.PAGE && oldest.contains(OutboxRow.Operation.SEND.name());
-        return oldest.size();
+        return table.hasRows();
     }
 
     @Override
     public OutboxPage read(Set<RosterId> rosters, WorkerBackoff backoff) {
-        if (!isCongested && Math.abs(clock.millis() - probedAt) >= OutboxRelay.POLL_MILLIS) {
-            probe();
+        OutboxTable.Newest newest =
+                table.readNewest(rosters, isCongested ? OutboxSweep.FEW_ROWS : OutboxRelay.PAGE, wasFull);
+        hasUnseenRows |= (newest.isFull() && newest.firstId() > seenId)
+                || !newest.leftOut().stream().allMatch(backoff::isWaiting);
+        seenId = newest.lastId();
+        wasFull = newest.isFull();
+        if (!newest.isFull() && newest.leftOut().isEmpty()) {
+            sweep = null;
+            hasUnseenRows = false;
+            isCongested = newest.rows().stream()
+                            .filter(row -> backoff.isWaiting(row.workerId()))
+                            .count()
+                    >= OutboxSweep.FEW_ROWS;
+            return OutboxPage.of(newest.rows());
         }
-        return isCongested ? sweep(rosters, backoff) : readOldest(rosters, backoff);
+        return sweep != null || hasUnseenRows || backoff.untilPass(clock.millis()) == 0
+                ? addOlderRows(newest.rows(), rosters, backoff)
+                : new OutboxPage(newest.rows(), OutboxPage.Rest.BACKLOG);
     }
 
-    private OutboxPage readOldest(Set<RosterId> rosters, WorkerBackoff backoff) {
-        List<PendingRow> rows =
-                table.readOldest(rosters, OutboxRelay.PAGE, wasPageFull).orElse(null);
-        isCongested = rows == null
-                || rows.stream()
-                                .filter(row -> backoff.isWaiting(row.workerId()))
-                                .count()
-                        >= OutboxSweep.FEW_ROWS;
-        if (rows == null || isCongested) {
-            return sweep(rosters, backoff);
-        }
-        wasPageFull = rows.size() == OutboxRelay.PAGE;
-        return new OutboxPage(rows, wasPageFull ? OutboxPage.Rest.NEXT_PAGE : OutboxPage.Rest.NONE);
-    }
-
-    private OutboxPage sweep(Set<RosterId> rosters, WorkerBackoff backoff) {
+    private OutboxPage addOlderRows(List<PendingRow> newest, Set<RosterId> rosters, WorkerBackoff backoff) {
         OutboxSweep present = sweep != null ? sweep : new OutboxSweep(lastRows, backoff);
+        boolean needsAnotherPass = sweep != null && hasUnseenRows;
         sweep = null; // a failure begins a new pass
+        hasUnseenRows = true;
         lastRows.expire(clock.millis());
         Set<String> kinds = rosters.stream().map(RosterId::kind).collect(Collectors.toSet());
-        OutboxPage page = table.readByWorker(kinds, index -> present.nextPage(index, rosters, clock.millis()));
-        if (page.rest() == OutboxPage.Rest.NEXT_PAGE) {
+        Set<WorkerId> served = newest.stream().map(PendingRow::workerId).collect(Collectors.toSet());
+        List<PendingRow> rows = new ArrayList<>(newest);
+        rows.addAll(table.readByWorker(
+                kinds,
+                index -> present.nextPage(
+                        index,
+                        worker -> rosters.contains(worker.roster()) && !served.contains(worker),
+                        clock.millis())));
+        hasUnseenRows = needsAnotherPass || present.isPageFull(); // a full page may lack rows of its last workers
+        if (!present.isComplete()) {
             sweep = present;
-        } else {
-            isCongested = present.isCongested();
+            return new OutboxPage(rows, OutboxPage.Rest.NEXT_PAGE);
         }
-        return page;
+        isCongested = present.isCongested();
+        return new OutboxPage(rows, hasUnseenRows ? OutboxPage.Rest.NEXT_PASS : OutboxPage.Rest.NONE);
     }
 }

@@ -86,6 +86,17 @@ final class OutboxIndex {
                         .list();
     }
 
+    /** Returns those of these rows that are the oldest of their workers. With {@code min(id)} or {@code kind =}, the planner may scan all ids. */
+    Set<Long> oldestAmong(Collection<Long> ids) {
+        return jdbc.sql(
+                        "SELECT o.id FROM dispatch_outbox o WHERE o.id IN (:ids) AND o.id = (SELECT f.id FROM dispatch_outbox f"
+                                + " WHERE f.name = o.name AND f.kind >= o.kind ORDER BY f.name, f.kind, f.id"
+                                + dialect.limit(1) + ")")
+                .param("ids", ids)
+                .query((row, index) -> row.getLong(1))
+                .set();
+    }
+
     /** Scans all rows of a worker after an id. */
     Summary summarize(WorkerId worker, long after) {
         return jdbc.sql(SUMMARIZE)

@@ -20,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -43,13 +42,8 @@ public final class OutboxRelay implements Relay {
     /** How soon applied rows are saved. A short turn has ended by then, so one save covers both the row and the turn. */
     static final long SAVE_MILLIS = 20;
 
-    /**
-     * After a pass with this many workers, the relay is {@linkplain #isBusy busy}: it pauses, so that the next pass finds a larger batch. The pause
-     * grows with the number of workers, up to a limit.
-     */
+    /** After a pass with this many workers, the relay is {@linkplain #isBusy busy}: it waits for their save, or it would read their rows again. */
     private static final int BUSY_WORKERS = 5;
-
-    private static final long MILLIS_PER_WORKER = SAVE_MILLIS / BUSY_WORKERS;
 
     /**
      * How long the relay waits for busy rosters, for each worker of a page. Giving up too early is expensive: the rows count as waiting, so
@@ -97,7 +91,7 @@ public final class OutboxRelay implements Relay {
     private final KeyReader keys;
     private final Map<String, Kind> kinds;
     private final InstantSource clock;
-    private final RowCommands commands = new RowCommands();
+    private final RowChecker checker = new RowChecker();
     private final WorkerBackoff backoff = new WorkerBackoff();
 
     private long polledAt;
@@ -174,18 +168,15 @@ public final class OutboxRelay implements Relay {
             boolean isStuck = backoff.isFull() && workers.values().stream().noneMatch(WorkerRows::hasProgressed);
             return isStuck ? WorkerBackoff.RETRY_MILLIS : 0;
         }
-        return endPass(page.rest() == OutboxPage.Rest.NEXT_PASS, now);
-    }
-
-    private long endPass(boolean needsAnother, long now) {
-        OptionalLong retry = backoff.endPass(passStartedAt, now);
+        if (page.rest() != OutboxPage.Rest.BACKLOG) {
+            backoff.endPass(passStartedAt, now);
+        }
         isBusy = progressedWorkers >= BUSY_WORKERS;
-        hasWaitingRows = isBusy || needsAnother || retry.isPresent();
-        long untilSave = isBusy && !needsAnother
-                ? Math.min(MAX_BUSY_MILLIS, MILLIS_PER_WORKER * progressedWorkers)
-                : SAVE_MILLIS;
-        long pause = progressedWorkers > 0 ? untilSave : needsAnother ? WorkerBackoff.RETRY_MILLIS : POLL_MILLIS;
-        return Math.min(pause, retry.orElse(pause));
+        hasWaitingRows = isBusy || page.rest() != OutboxPage.Rest.NONE || !backoff.isEmpty();
+        long pause = progressedWorkers > 0
+                ? SAVE_MILLIS
+                : page.rest() == OutboxPage.Rest.NEXT_PASS ? WorkerBackoff.RETRY_MILLIS : POLL_MILLIS;
+        return Math.min(pause, backoff.untilPass(now));
     }
 
     private Map<WorkerId, WorkerRows> dueRows(OutboxPage page) {
@@ -226,7 +217,7 @@ public final class OutboxRelay implements Relay {
             OutboxReceipt previous = rows.previous();
             for (PendingRow row : rows.next()) {
                 KeyCheck key = repeats.contains(row.receipt()) ? KeyCheck.STORED : KeyCheck.NONE;
-                ofRoster.add(commands.change(kind(worker.roster()), row, previous, replaced, key, now));
+                ofRoster.add(checker.check(kind(worker.roster()), row, previous, replaced, key));
                 previous = row.receipt();
             }
         });
@@ -235,14 +226,15 @@ public final class OutboxRelay implements Relay {
                 id -> new ApplyOutbox(
                         Objects.requireNonNull(loaded.get(id)),
                         Objects.requireNonNull(changes.get(id)),
+                        kind(id).maxMessages(),
                         now,
                         kind(id).clusterTime()),
                 GRACE_MILLIS_PER_WORKER * Math.min(workers.size(), PAGE));
         changes.forEach((id, some) -> {
             long[] results = answers.get(id); // null if the roster has not answered
             for (int index = 0; index < some.size(); index++) {
-                WorkerRows rows = Objects.requireNonNull(
-                        workers.get(new WorkerId(id, some.get(index).row().name())));
+                WorkerRows rows =
+                        Objects.requireNonNull(workers.get(some.get(index).row().workerId()));
                 rows.record(
                         results == null
                                 ? ApplyOutbox.Result.WAITING

@@ -4,17 +4,16 @@ import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxIndex.Entry;
 import dev.dispatch.engine.store.outbox.OutboxIndex.Position;
-import dev.dispatch.grid.roster.RosterId;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * One pass over a congested outbox, worker by worker. It takes the first rows of each worker, and jumps over the others in the index. So
+ * One pass over an outbox that does not fit into a page, worker by worker. It takes the first rows of each worker, and jumps over the others in the index. So
  * its cost does not depend on the length of a backlog. Not thread-safe.
  */
 final class OutboxSweep {
@@ -38,7 +37,7 @@ final class OutboxSweep {
     /** Workers with only later rows wait for the next pass. Otherwise a steady stream of new names could keep this pass from ending. */
     private long lastId = Long.MAX_VALUE;
 
-    private boolean needsAnotherPass;
+    private boolean isComplete;
     private long congestingRows;
 
     OutboxSweep(LastRowsCache lastRows, WorkerBackoff backoff) {
@@ -51,32 +50,31 @@ final class OutboxSweep {
         return congestingRows >= FEW_ROWS;
     }
 
-    OutboxPage nextPage(OutboxIndex index, Set<RosterId> rosters, long now) {
+    boolean isComplete() {
+        return isComplete;
+    }
+
+    boolean isPageFull() {
+        return chosen.size() >= OutboxRelay.PAGE || !hasRoom();
+    }
+
+    List<PendingRow> nextPage(OutboxIndex index, Predicate<WorkerId> isWanted, long now) {
         chosen.clear();
         chosenBytes = 0;
-        boolean hasMore = true;
-        for (int window = 0;
-                hasMore && window < MAX_WINDOWS && chosen.size() < OutboxRelay.PAGE && hasRoom();
-                window++) {
-            hasMore = readWindow(index, rosters, now);
+        for (int window = 0; !isComplete && window < MAX_WINDOWS && !isPageFull(); window++) {
+            isComplete = !readWindow(index, isWanted, now);
         }
-        if (hasMore && lastId == Long.MAX_VALUE) {
+        if (!isComplete && lastId == Long.MAX_VALUE) {
             lastId = index.lastId();
-            needsAnotherPass = true;
         }
-        List<PendingRow> rows = index.rows(chosen.keySet()).stream()
+        return index.rows(chosen.keySet()).stream()
                 .map(row -> row.before(
                         Objects.requireNonNull(chosen.get(row.receipt().id()))))
                 .toList();
-        return new OutboxPage(
-                rows,
-                hasMore
-                        ? OutboxPage.Rest.NEXT_PAGE
-                        : needsAnotherPass ? OutboxPage.Rest.NEXT_PASS : OutboxPage.Rest.NONE);
     }
 
     /** Chooses among the next entries of the index. Returns false at its end. */
-    private boolean readWindow(OutboxIndex index, Set<RosterId> rosters, long now) {
+    private boolean readWindow(OutboxIndex index, Predicate<WorkerId> isWanted, long now) {
         List<Entry> window = index.entries(position, windowSize);
         WorkerId cutOff =
                 window.size() < windowSize ? null : window.get(windowSize - 1).worker();
@@ -85,8 +83,7 @@ final class OutboxSweep {
         for (List<Entry> entries : byWorker.values()) {
             WorkerId worker = entries.get(0).worker();
             long firstId = entries.get(0).id();
-            int quota =
-                    rosters.contains(worker.roster()) && firstId <= lastId ? backoff.quota(worker, firstId, now) : 0;
+            int quota = isWanted.test(worker) && firstId <= lastId ? backoff.quota(worker, firstId, now) : 0;
             if (backoff.isWaiting(worker) || entries.get(0).operation().equals(OutboxRow.Operation.SEND.name())) {
                 congestingRows += entries.size();
             }

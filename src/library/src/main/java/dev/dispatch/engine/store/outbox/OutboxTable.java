@@ -8,17 +8,20 @@ import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.grid.sql.PostgresqlDialect;
 import dev.dispatch.grid.sql.StatementPipeline;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
@@ -33,16 +36,12 @@ public final class OutboxTable {
             (SELECT CASE WHEN w.ended_at IS NOT NULL THEN w.enlisted_at END FROM dispatch_workers w \
             WHERE w.kind = o.kind AND w.roster = o.roster AND w.name = o.name) AS last_gone""";
     /**
-     * The statistics of the outbox are always outdated, so each part of this query leaves the planner only one good index. With
-     * {@code max(id)} or {@code kind =} in the subquery, the planner may scan all ids for each row. {@code CASE} hides conditions
-     * that would make it sort the table, or search all ended workers.
+     * The rows of other instances count for the limit, or the query would pass their whole backlog.
      */
-    private static final String SELECT_OLDEST = """
-            SELECT %s, octet_length(o.state) AS bytes, CASE WHEN octet_length(o.state) <= :small THEN o.state END AS state, \
-            (SELECT CASE WHEN l.operation <> 'SEND' THEN l.id END FROM dispatch_outbox l \
-            WHERE l.name = o.name AND l.kind <= o.kind ORDER BY l.name DESC, l.kind DESC, l.id DESC%s) AS last_id \
-            FROM dispatch_outbox o WHERE CASE WHEN o.kind IN (:kinds) AND o.roster IN (:keys) THEN 1 ELSE 0 END <> 0 \
-            ORDER BY o.id%s""";
+    private static final String SELECT_NEWEST = """
+            SELECT %s, octet_length(o.state) AS bytes, \
+            CASE WHEN octet_length(o.state) <= :small AND o.kind IN (:kinds) AND o.roster IN (:keys) THEN o.state END AS state \
+            FROM dispatch_outbox o ORDER BY o.id DESC%s""";
 
     /** Looks up each row by its id, name and kind, so either index serves. With outdated statistics, a join could scan a whole index. */
     private static final String DELETE_ARRAYS = """
@@ -50,13 +49,19 @@ public final class OutboxTable {
             (SELECT o.ctid FROM dispatch_outbox o WHERE o.id = r.id AND o.created_at = r.created_at AND o.name = r.name AND o.kind = r.kind) \
             FROM unnest(?::int8[], ?::int8[], ?::text[], ?::text[]) AS r (id, created_at, name, kind)))""";
 
-    /** {@code lastId} is that of the last row of the same worker, or 0 if that row is a SEND. */
-    private record OldRow(PendingRow row, long lastId, long bytes) {
+    /**
+     * What the newest rows of the outbox have for some rosters.
+     *
+     * @param rows of the workers that are not left out, in the order of their ids
+     * @param leftOut the workers that have older rows or large ones. Only an {@link OutboxSweep} can read those within bounds
+     * @param isFull whether the outbox may have older rows
+     * @param firstId of the rows that were read, of any roster
+     */
+    public record Newest(List<PendingRow> rows, Set<WorkerId> leftOut, boolean isFull, long firstId, long lastId) {}
 
-        boolean involvesMessages() {
-            return lastId == 0 || row.is(OutboxRow.Operation.SEND);
-        }
-    }
+    /** {@code content} is null if the row is large or not wanted. */
+    private record NewRow(
+            long id, WorkerId worker, @Nullable PendingRow content) {}
 
     private final Database database;
 
@@ -65,48 +70,62 @@ public final class OutboxTable {
     }
 
     /**
-     * Reads the oldest rows of these rosters. One statement reads the whole page, so no row overtakes an earlier row of its worker.
+     * Reads the newest rows. One statement reads them all, so no row overtakes an earlier row of its worker.
      *
-     * @param expectsMany whether the last page was full; this costs three more round trips on PostgreSQL
-     * @return empty if a row is large, or if the page is full and its workers have messages. Only an {@link OutboxSweep} bounds a page by
-     *     bytes, and can tell cheaply what follows such rows
+     * @param expectsMany whether the last result was full; this costs three more round trips on PostgreSQL
      */
-    public Optional<List<PendingRow>> readOldest(Set<RosterId> rosters, int limit, boolean expectsMany) {
-        Function<JdbcTemplate, List<OldRow>> select = jdbc -> selectOldest(jdbc, rosters, limit);
-        List<OldRow> page = expectsMany ? database.queryByIndex(select) : database.query(select);
-        if (page.stream()
-                .anyMatch(old -> old.bytes() > SMALL_BYTES || (page.size() == limit && old.involvesMessages()))) {
-            return Optional.empty();
+    public Newest readNewest(Set<RosterId> rosters, int limit, boolean expectsMany) {
+        Function<JdbcTemplate, List<NewRow>> select = jdbc -> selectNewest(jdbc, rosters, limit);
+        List<NewRow> all = expectsMany ? database.queryByIndex(select) : database.query(select);
+        Set<WorkerId> leftOut = new HashSet<>();
+        Map<WorkerId, Long> firstIds = new HashMap<>();
+        for (NewRow row : all) {
+            if (row.content() != null) {
+                firstIds.put(row.worker(), row.id());
+            } else if (rosters.contains(row.worker().roster())) {
+                leftOut.add(row.worker());
+            }
         }
-        Map<WorkerId, LastRows> last = new HashMap<>();
-        for (OldRow old : page) {
-            LastRows known =
-                    LastRows.of(old.row().receipt().id(), old.row().operation()).merge(new LastRows(old.lastId(), 0));
-            last.merge(old.row().workerId(), known, LastRows::merge);
+        if (all.size() == limit && !firstIds.isEmpty()) {
+            Set<Long> oldest = readByWorker(Set.of(), index -> index.oldestAmong(firstIds.values()));
+            firstIds.values().removeAll(oldest);
+            leftOut.addAll(firstIds.keySet());
         }
-        return Optional.of(page.stream()
-                .map(OldRow::row)
-                .map(row -> row.before(Objects.requireNonNull(last.get(row.workerId()))))
-                .toList());
+        Map<WorkerId, LastRows> later = new HashMap<>();
+        Deque<PendingRow> rows = new ArrayDeque<>();
+        for (NewRow row : all) {
+            PendingRow content = row.content();
+            if (content != null && !leftOut.contains(row.worker())) {
+                rows.addFirst(content.before(
+                        later.merge(row.worker(), LastRows.of(row.id(), content.operation()), LastRows::merge)));
+            }
+        }
+        LongSummaryStatistics ids = all.stream().mapToLong(NewRow::id).summaryStatistics();
+        return new Newest(List.copyOf(rows), leftOut, all.size() == limit, ids.getMin(), ids.getMax());
     }
 
-    private List<OldRow> selectOldest(JdbcTemplate jdbc, Set<RosterId> rosters, int limit) {
+    private List<NewRow> selectNewest(JdbcTemplate jdbc, Set<RosterId> rosters, int limit) {
         Dialect dialect = database.dialect();
         return JdbcClient.create(dialect.committedOnly(jdbc))
-                .sql(SELECT_OLDEST.formatted(COLUMNS, dialect.limit(1), dialect.limit(limit)))
+                .sql(SELECT_NEWEST.formatted(COLUMNS, dialect.limit(limit)))
                 .param("small", SMALL_BYTES)
                 .param("kinds", rosters.stream().map(RosterId::kind).collect(Collectors.toSet()))
                 .param("keys", rosters.stream().map(RosterId::key).collect(Collectors.toSet()))
-                .query((row, index) ->
-                        new OldRow(OutboxColumns.read(row), row.getLong("last_id"), row.getLong("bytes")))
+                .query((row, index) -> {
+                    RosterId roster = new RosterId(row.getString("kind"), row.getInt("roster"));
+                    return new NewRow(
+                            row.getLong("id"),
+                            new WorkerId(roster, row.getString("name")),
+                            rosters.contains(roster) && row.getLong("bytes") <= SMALL_BYTES
+                                    ? OutboxColumns.read(row)
+                                    : null);
+                })
                 .list();
     }
 
-    /** The operations of the oldest rows of all rosters. */
-    List<String> oldestOperations(int limit) {
-        String select = "SELECT operation FROM dispatch_outbox ORDER BY id"
-                + database.dialect().limit(limit);
-        return database.query(jdbc -> jdbc.query(select, (row, index) -> row.getString(1)));
+    boolean hasRows() {
+        String select = "SELECT id FROM dispatch_outbox" + database.dialect().limit(1);
+        return !database.query(jdbc -> jdbc.queryForList(select, Long.class)).isEmpty();
     }
 
     /** Runs queries on one connection. They see only the rows of these kinds. */

@@ -14,8 +14,7 @@ public final class OutboxTypes {
         return List.of(
                 recordType("dispatch.apply-outbox", ApplyOutbox.class),
                 recordType("dispatch.outbox-change", ApplyOutbox.Change.class),
-                recordType("dispatch.outbox-message", ForwardMessage.class),
-                recordType("dispatch.has-worker", HasWorker.class),
+                recordType("dispatch.pending-row", PendingRow.class),
                 new CompactType<>("dispatch.wake-store", new WakeRelay(), in -> new WakeRelay(), (out, wake) -> {}));
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param enlistAt when a new worker counts as enlisted. This is the time of the row, but always after the time of an ended
  *     worker with the same name
  * @param isFollowed whether the outbox has a later row other than SEND for the same worker, also beyond this page
- * @param isTerminated for SEND, whether one of those later rows is a TERMINATE
+ * @param isTerminated whether one of those later rows is a TERMINATE
  */
 public record PendingRow(
         RosterId roster,
@@ -35,6 +35,12 @@ public record PendingRow(
 
     boolean is(OutboxRow.Operation expected) {
         return operation.equals(expected.name());
+    }
+
+    /** For a command that needs neither the state nor the message. */
+    PendingRow withoutContent() {
+        NewWorker name = new NewWorker(receipt.name(), new byte[0], worker.next());
+        return new PendingRow(roster, receipt, operation, name, null, enlistAt, isFollowed, isTerminated);
     }
 
     PendingRow before(LastRows last) {

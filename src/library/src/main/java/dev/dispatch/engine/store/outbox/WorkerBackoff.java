@@ -4,7 +4,6 @@ import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.WorkerId;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalLong;
 
 /**
  * Slows the relay down for workers that take few or none of their rows: the mailbox is full, a row is damaged, or the store rejects the
@@ -44,6 +43,8 @@ public final class WorkerBackoff {
     }
 
     private final Map<WorkerId, Try> tries = new HashMap<>();
+
+    private long passEndedAt;
 
     WorkerBackoff() {}
 
@@ -91,10 +92,20 @@ public final class WorkerBackoff {
         return Math.max(shortest, Math.min(longest, withoutProgress));
     }
 
-    /** Forgets the workers that were due in a pass but had no rows. Returns the pause until the next pass; empty if no worker needs one. */
-    OptionalLong endPass(long startedAt, long now) {
+    /** Forgets the workers that were due in a pass but had no rows. */
+    void endPass(long startedAt, long now) {
         tries.values()
                 .removeIf(last -> last.at() > now || last.at() + (last.isStalled() ? last.pause() : 0) < startedAt);
-        return tries.values().stream().mapToLong(Try::pause).min();
+        passEndedAt = now;
+    }
+
+    boolean isEmpty() {
+        return tries.isEmpty();
+    }
+
+    /** The time until the next pass over the whole outbox: for the first retry, or else for the poll. */
+    long untilPass(long now) {
+        long pause = tries.values().stream().mapToLong(Try::pause).min().orElse(OutboxRelay.POLL_MILLIS);
+        return Math.max(0, pause - Math.abs(now - passEndedAt));
     }
 }

@@ -5,8 +5,8 @@
  * commit. There, {@link OutboxRelay} reads the row from the {@link OutboxTable}, and applies it by the command {@link
  * ApplyOutbox}. The next save stores the worker and deletes the row in one transaction.
  *
- * <p>The rows of {@code afterTurn()} are inserted by the save of that turn. A message for a full mailbox stays in the outbox: {@link
- * WorkerBackoff} and {@link OutboxSweep} keep such a backlog from slowing other workers down.
+ * <p>The rows of {@code afterTurn()} are inserted by the save of that turn. A message for a full mailbox stays in the outbox. {@link
+ * OutboxCursor} and {@link WorkerBackoff} keep a fan-out or such a backlog from slowing other workers down.
  */
 @NullMarked
 package dev.dispatch.engine.store.outbox;

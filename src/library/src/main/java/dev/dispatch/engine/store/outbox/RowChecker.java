@@ -1,0 +1,73 @@
+package dev.dispatch.engine.store.outbox;
+
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.store.outbox.ApplyOutbox.Verdict;
+import dev.dispatch.grid.roster.OutboxReceipt;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides whether a row of the outbox can be applied, and warns once of rows that it cannot read. Not thread-safe. */
+final class RowChecker {
+    private static final int MAX_LOGGED = 1_000;
+
+    private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
+
+    private final Set<String> unknownOperations = new HashSet<>();
+    private final Set<OutboxReceipt> damaged = new HashSet<>();
+
+    /** {@code replaced} is the living worker for a put; else null. */
+    ApplyOutbox.Change check(
+            OutboxRelay.Kind kind,
+            PendingRow row,
+            @Nullable OutboxReceipt previous,
+            @Nullable WorkerSnapshot replaced,
+            KeyCheck key) {
+        WorkerCommand.UpdateWorker replacement = replaced == null ? null : kind.replacement(replaced, row.worker());
+        Verdict verdict = !isReadable(row) || (replaced != null && replacement == null)
+                ? Verdict.UNREADABLE
+                : kind.reserve(growth(row, replaced)) ? Verdict.READY : Verdict.NO_ROOM;
+        boolean waits = verdict == Verdict.UNREADABLE || (verdict == Verdict.NO_ROOM && !row.isTerminated());
+        PendingRow sent = waits || replacement != null ? row.withoutContent() : row;
+        return new ApplyOutbox.Change(sent, previous, verdict, waits ? null : replacement, key);
+    }
+
+    private static long growth(PendingRow row, @Nullable WorkerSnapshot replaced) {
+        byte[] state = row.worker().state();
+        if (replaced != null) {
+            return Math.max(0, state.length - WorkerEntry.of(replaced).state().length);
+        }
+        return (state.length == 0 ? 0 : WorkerRoster.heapBytes(row.worker().name(), state))
+                + (row.message() == null ? 0 : row.message().heapBytes());
+    }
+
+    private boolean isReadable(PendingRow row) {
+        if (OutboxRow.Operation.named(row.operation()).isEmpty()) {
+            if (unknownOperations.add(row.operation())) {
+                log.warn(
+                        "dispatch_outbox has the operation {}, which this version does not know, first for {} ({}); "
+                                + "such workers wait until a newer version runs, or until you delete these rows",
+                        row.operation(),
+                        row.worker().name(),
+                        row.roster().kind());
+            }
+            return false;
+        }
+        boolean isDamaged = row.is(OutboxRow.Operation.SEND) && row.message() == null;
+        if (isDamaged && damaged.size() < MAX_LOGGED && damaged.add(row.receipt())) {
+            log.warn(
+                    "Row {} of dispatch_outbox has a damaged message for {} ({}); the later rows of this worker wait until you correct or delete it",
+                    row.receipt().id(),
+                    row.worker().name(),
+                    row.roster().kind());
+        }
+        return !isDamaged;
+    }
+}
