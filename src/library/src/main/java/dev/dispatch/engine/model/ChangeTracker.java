@@ -78,8 +78,12 @@ final class ChangeTracker {
         return log != null && (recordsUntil != 0 || entry.crashes() > 0);
     }
 
-    void onRequestForTurns(long clusterTime) {
-        recordsUntil = clusterTime > recordsUntil ? 0 : Math.min(recordsUntil, clusterTime + RECORDING_MILLIS);
+    void onRequestForTurns(long clusterTime, boolean recordsAlways) {
+        if (recordsAlways) {
+            recordsUntil = Roster.NEVER;
+        } else {
+            recordsUntil = clusterTime > recordsUntil ? 0 : Math.min(recordsUntil, clusterTime + RECORDING_MILLIS);
+        }
     }
 
     /**

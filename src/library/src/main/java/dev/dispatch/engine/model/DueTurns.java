@@ -70,7 +70,7 @@ final class DueTurns {
         blockedByCalls = new HashSet<>();
         lastHandOutAt = now;
         if (request.limit() > 0) {
-            changes.onRequestForTurns(exchange.clusterTime());
+            changes.onRequestForTurns(exchange.clusterTime(), request.recordsAttempts());
         }
         List<WorkerSnapshot> due = new ArrayList<>();
         long recheckAt = Roster.NEVER;

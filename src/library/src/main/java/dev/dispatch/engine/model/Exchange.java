@@ -83,6 +83,7 @@ public record Exchange(
      * @param awaitsCalls whether the store answers. A turn then waits for the save of the call that has set its state, and of a backlog of
      *     its own follow-ups
      * @param onlyCalled whether the home handles only the mailboxes in which a caller waits for a reply, because its application starts or stops
+     * @param recordsAttempts whether the store gets each attempt before it begins. So a load can tell the lost run of a job from a missed one
      */
     public record Request(
             Set<UUID> processes,
@@ -91,7 +92,8 @@ public record Exchange(
             boolean takesSuspect,
             boolean awaitsStore,
             boolean awaitsCalls,
-            boolean onlyCalled) {}
+            boolean onlyCalled,
+            boolean recordsAttempts) {}
 
     /**
      * The answer to an exchange.

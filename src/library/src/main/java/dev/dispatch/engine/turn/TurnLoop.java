@@ -203,7 +203,8 @@ final class TurnLoop<S> {
                 takesSuspect,
                 kind.settings().awaitStore(),
                 isStoreReachable,
-                !isApplicationReady);
+                !isApplicationReady,
+                kind.isRecurring());
     }
 
     /** Sends the buffered results to a roster, with a request for turns unless that is null. */

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -66,6 +67,8 @@ class RecurringDeployTests {
         final AtomicBoolean hasSwept = new AtomicBoolean();
         final Queue<WorkerGaveUpEvent> events = new ConcurrentLinkedQueue<>();
 
+        volatile Runnable duringSweep = () -> {};
+
         @Recurring(name = "report", every = "${report:100d}")
         void report() {}
 
@@ -76,6 +79,7 @@ class RecurringDeployTests {
 
         @Recurring(name = "sweep", cron = "${sweep:-}")
         void sweep() {
+            duringSweep.run();
             hasSwept.set(true);
         }
 
@@ -173,6 +177,27 @@ class RecurringDeployTests {
                         jobs(instance).find("sweep").orElseThrow().nextTurn())
                 .isAfter(Instant.now()));
         assertThat(instance.getBean(Application.class).hasSwept).isFalse();
+    }
+
+    @Test
+    void runThatACrashHasLostIsRepeatedAlthoughItsCronHasChanged() {
+        JdbcTemplate sql = new JdbcTemplate(database);
+        CompletableFuture<List<String>> leftByCrash = new CompletableFuture<>();
+        try (ConfigurableApplicationContext old = start(0, "--sweep=* * * * * *")) {
+            old.getBean(Application.class).duringSweep =
+                    () -> leftByCrash.complete(sql.queryForList("SCRIPT", String.class));
+            await().until(leftByCrash::isDone);
+        }
+        sql.execute("DROP ALL OBJECTS");
+        leftByCrash.join().forEach(sql::execute);
+        sql.update("UPDATE dispatch_instances SET pid = ?", Integer.MAX_VALUE); // this process has not ended
+
+        ConfigurableApplicationContext instance = start(0, "--sweep=0 0 0 29 2 *");
+
+        await().untilAsserted(() -> assertThat(
+                        jobs(instance).find("sweep").orElseThrow().nextTurn())
+                .isAfter(Instant.now()));
+        assertThat(instance.getBean(Application.class).hasSwept).isTrue();
     }
 
     private static long daysUntilReport(Workers<?> jobs) {

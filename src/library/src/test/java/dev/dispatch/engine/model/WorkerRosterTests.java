@@ -92,7 +92,14 @@ class WorkerRosterTests {
                         "web-1",
                         limit > 0
                                 ? new Exchange.Request(
-                                        processes, isOutnumbered, limit, takesSuspect, awaitsStore, awaitsCalls, false)
+                                        processes,
+                                        isOutnumbered,
+                                        limit,
+                                        takesSuspect,
+                                        awaitsStore,
+                                        awaitsCalls,
+                                        false,
+                                        false)
                                 : null,
                         nextToken,
                         TurnResults.of(results),

@@ -426,20 +426,20 @@ class TurnLoopTests {
     @Test
     void loadedRosterIsAskedForTurns() {
         assertThat(requestAfter(LOADED))
-                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 256, false, false, false, false));
+                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 256, false, false, false, false, false));
     }
 
     @Test
     void rosterThatIsNotLoadedIsAskedForNoTurns() {
         assertThat(requestAfter(Map.of()))
-                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 0, false, false, false, false));
+                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 0, false, false, false, false, false));
     }
 
     @Test
     void suspendedInstanceTakesNoTurnsAndTellsItsRostersThatItMayBeOutnumbered() {
         isSuspended = true;
         assertThat(requestAfter(LOADED))
-                .isEqualTo(new Exchange.Request(Set.of(PROCESS), true, 0, false, false, false, false));
+                .isEqualTo(new Exchange.Request(Set.of(PROCESS), true, 0, false, false, false, false, false));
     }
 
     @ParameterizedTest
@@ -633,7 +633,7 @@ class TurnLoopTests {
     }
 
     private List<WorkerSnapshot> takeOver(WorkerRoster roster, UUID process, Set<UUID> processes, long token) {
-        Exchange.Request request = new Exchange.Request(processes, false, 1, true, false, false, false);
+        Exchange.Request request = new Exchange.Request(processes, false, 1, true, false, false, false, false);
         Placement here = new Placement(process, "", now);
         return roster.exchange(
                         new Exchange(here, process, "web-2", request, token, TurnResults.of(List.of()), new long[0], 0))

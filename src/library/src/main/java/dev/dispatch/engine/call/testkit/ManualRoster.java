@@ -139,7 +139,8 @@ public final class ManualRoster<S> implements RosterAccess, ReplySource {
     }
 
     private Exchange.Answer exchange(int limit, List<TurnResult> results) {
-        Exchange.Request request = new Exchange.Request(Set.of(PROCESS), false, limit, true, false, false, false);
+        Exchange.Request request =
+                new Exchange.Request(Set.of(PROCESS), false, limit, true, false, false, false, false);
         Exchange.Answer answer = roster.exchange(
                 new Exchange(
                         new Placement(PROCESS, "", clock.now()),
