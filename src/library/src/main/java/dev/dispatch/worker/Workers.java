@@ -135,6 +135,8 @@ public interface Workers<S> {
      * @throws NoSuchElementException if there is no such worker
      * @throws UnreadableStateException if its state does not fit the type
      * @throws IllegalStateException if called from a turn while that worker is running: two turns could wait for each other
+     * @throws WorkersUnavailableException if called in a transaction while the running turn waits for a connection, and waiting callers hold the
+     *     whole pool
      */
     S update(String name, UnaryOperator<S> change);
 
