@@ -11,7 +11,6 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
@@ -33,11 +32,7 @@ record RosterPages(String table, String key, Object beforeKeys) {
     private static final int FIRST_ROWS = 500;
     private static final int MAX_ROWS = 5_000;
 
-    private record Row<T>(
-            RosterId roster,
-            Object key,
-            long bytes,
-            @Nullable T content) {}
+    private record Row<T>(RosterId roster, Object key, long bytes, T content) {}
 
     /** Returns a query for the rows after a key. Its parameters have the names of the key's columns. */
     String select(Dialect dialect, String columns, int rows) {
@@ -49,14 +44,13 @@ record RosterPages(String table, String key, Object beforeKeys) {
      * Passes on each row of these rosters once. If a page ends in another roster, the next page skips to the next wanted one.
      *
      * @param columns include the key, and the size of the row as {@code bytes}. They leave out content that is larger than {@code :bytes}
-     * @param content returns null to skip a row
      * @param afterPage gets the rosters that a page has completed, perhaps none. It may use the database
      */
     <T> void read(
             Database database,
             Set<RosterId> rosters,
             String columns,
-            RowMapper<@Nullable T> content,
+            RowMapper<T> content,
             BiConsumer<RosterId, T> receiver,
             Consumer<Set<RosterId>> afterPage) {
         NavigableSet<RosterId> rest = new TreeSet<>(rosters);
@@ -75,9 +69,8 @@ record RosterPages(String table, String key, Object beforeKeys) {
                 continue;
             }
             for (Row<T> row : page) {
-                T found = row.content();
-                if (found != null && rest.contains(row.roster())) {
-                    receiver.accept(row.roster(), found);
+                if (rest.contains(row.roster())) {
+                    receiver.accept(row.roster(), row.content());
                 }
             }
             after = last != null && rest.contains(last.roster()) ? last.key() : beforeKeys;
@@ -106,7 +99,7 @@ record RosterPages(String table, String key, Object beforeKeys) {
     }
 
     private <T> List<Row<T>> query(
-            Database database, String select, Map<String, Object> parameters, RowMapper<@Nullable T> content) {
+            Database database, String select, Map<String, Object> parameters, RowMapper<T> content) {
         return database.queryByIndex(jdbc -> JdbcClient.create(
                         database.dialect().committedOnly(jdbc))
                 .sql(select)

@@ -9,6 +9,7 @@ import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.store.StoreTable;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -51,12 +52,12 @@ final class WorkerRowLoader {
                 (row, index) -> MessageTable.read(row),
                 (id, message) -> rosters.apply(id).messages().restore(message),
                 complete -> receiver.accept(Map.of()));
-        RosterPages.WORKERS.<WorkerSnapshot>read(
+        RosterPages.WORKERS.<Optional<WorkerSnapshot>>read(
                 database,
                 empty.keySet(),
                 COLUMNS.replace(":since", String.valueOf(now - StoreTable.ENDS_MILLIS)),
-                (row, index) -> row.getString("state") == null ? null : WorkerColumn.read(row),
-                (id, worker) -> rosters.apply(id).restore(worker),
+                (row, index) -> row.getString("state") == null ? Optional.empty() : Optional.of(WorkerColumn.read(row)),
+                (id, worker) -> worker.ifPresent(rosters.apply(id)::restore),
                 complete -> {
                     Map<RosterId, WorkerRoster> filled = new TreeMap<>();
                     complete.forEach(id -> filled.put(id, rosters.apply(id)));
