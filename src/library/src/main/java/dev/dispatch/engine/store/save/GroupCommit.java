@@ -69,10 +69,8 @@ final class GroupCommit {
                 BatchScope.run(() -> committed(checkpoints, present.epoch(), start));
                 return true;
             }
-            if (outcome instanceof FencedTable.StaleEpoch) {
-                loop.instances().gate().refresh();
-            }
             if (!(outcome instanceof FencedTable.Rejected rejected)) {
+                loop.instances().gate().refresh(); // on PostgreSQL, a stale mark can hide a stale epoch
                 return false;
             }
             rejected.rows()
