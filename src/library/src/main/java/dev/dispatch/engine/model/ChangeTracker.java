@@ -22,7 +22,7 @@ final class ChangeTracker {
     /** True only while a command runs whose caller waits for the store. */
     private boolean isCallerWaiting;
 
-    /** In the time of the cluster; 0 if the recording is over, and {@link Roster#NEVER} until its time begins to count. */
+    /** When the recording ends, in the time of the cluster; 0 if it is over. {@link Roster#NEVER} before the first request for turns, and for jobs. */
     long recordsUntil;
 
     ChangeTracker(EntryColumns workers, @Nullable SaveLog log) {

@@ -16,7 +16,7 @@ final class Fence {
 
     private Fence() {}
 
-    /** Selects a number that fails with this reason unless it is as expected. Plain SQL cannot raise an error, so it reads the reason as a setting. */
+    /** Returns a SELECT that fails unless the number is as expected. Plain SQL cannot raise an error, so it reads an unknown setting named after the reason. */
     static String select(String number, String expected, String reason) {
         return "SELECT CASE WHEN %1$s = %2$s THEN %1$s ELSE current_setting('%3$s')::int8 END"
                 .formatted(number, expected, reason);

@@ -113,10 +113,7 @@ final class RosterLink {
         return Math.max(forecast.sampleLongestWait(isOwn, now), attempts.longestWait(now));
     }
 
-    /**
-     * Buffers the result of a turn, which is due at a time. The result waits for an exchange that fetches turns by {@code latestAt}, unless it is
-     * urgent.
-     */
+    /** Buffers a result until {@code dueAt}. If an exchange will fetch turns by {@code latestAt}, the result waits for it. An urgent result never waits. */
     void addResult(RunningTurn<?> turn, long dueAt, long latestAt) {
         attempts.remove(turn);
         boolean sharesExchange =

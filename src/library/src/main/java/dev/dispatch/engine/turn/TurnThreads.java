@@ -25,7 +25,7 @@ final class TurnThreads {
 
     private static final int MAX_QUEUED = 8_000;
 
-    /** Shorter turns do not block, so more threads than processors would not end them sooner. */
+    /** A shorter turn probably only computes, so more threads than processors would not help. */
     private static final long COMPUTING_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();

@@ -23,7 +23,7 @@ public record Envelope(
          * removed if the message is a repeat.
          */
         CREATING,
-        /** Its worker has ended. The message becomes a dead letter, unless the store has its key. */
+        /** Has no worker, and its key is not checked yet. It is dropped if the store has the key, and else becomes a dead letter. */
         UNCHECKED,
         /** Is a dead letter. */
         DEAD

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which rows the relay gets next. Not thread-safe.
  *
- * <p>Each page has the newest rows, so a row that has just committed waits for no backlog of other workers. Usually these are all rows, and
- * one query is enough. Otherwise an {@link OutboxSweep} adds older rows, but only if some of them are new to the relay, or are due for a retry.
+ * <p>Each page has the rows with the highest ids, so a new row waits for no backlog of other workers. Usually these are all rows, and one query
+ * is enough. Otherwise an {@link OutboxSweep} adds older rows, but only if some of them are new to the relay, or are due for a retry. A row
+ * that commits after many later ones waits for the next pass.
  */
 final class OutboxCursor implements OutboxRelay.PageReader {
     private final OutboxTable table;

@@ -72,7 +72,7 @@ public final class OutboxTable {
     /**
      * Reads the newest rows. One statement reads them all, so no row overtakes an earlier row of its worker.
      *
-     * @param expectsMany whether the last result was full; this costs three more round trips on PostgreSQL
+     * @param expectsMany whether the last result was full; PostgreSQL must then read along the index instead of sorting
      */
     public Newest readNewest(Set<RosterId> rosters, int limit, boolean expectsMany) {
         Function<JdbcTemplate, List<NewRow>> select = jdbc -> selectNewest(jdbc, rosters, limit);

@@ -20,8 +20,8 @@ final class TurnSaveRate {
     private static final long INTERVAL_MILLIS = CommitLoop.REVIEW_MILLIS - 100;
 
     /**
-     * Below the rate, at most a quarter of a period's turns are deferred at once: that is when each worker takes two turns in a period. So
-     * this much credit catches up after a stall. With more, a busier instance would save all its workers twice in a period, for no gain.
+     * Enough credit to catch up after a stall. An instance below the rate defers at most a quarter of a period's turns, so a third leaves a
+     * margin. More credit would make a busy instance save each worker twice in a period.
      */
     private static final long MAX_CREDIT = WorkerRoster.SAVE_PERIOD_MILLIS / 3;
 

@@ -97,8 +97,7 @@ class PoolLimitTests {
         for (int i = 0; i < turns; i++) {
             Thread thread = new Thread(() -> {
                 try {
-                    try (PoolTicket ticket = kind.openTicket()) {
-                        assertThat(ticket).isNotNull();
+                    try (PoolTicket ticket = Objects.requireNonNull(kind.openTicket())) {
                         work.call();
                         ticket.endTurn();
                     }
