@@ -104,7 +104,7 @@ class ExampleScriptIT {
     void mistakesGetOneLine() throws Exception {
         assertThat(start("shop").awaitExit(1))
                 .isEqualTo("dispatch: there is no example shop; choose billing or site-watch\n");
-        try (ServerSocket other = new ServerSocket(port + 1, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket other = new ServerSocket(port + 1, 1, InetAddress.getLoopbackAddress())) {
             assertThat(start("billing").awaitExit(1))
                     .startsWith("dispatch: port %d is in use; ".formatted(other.getLocalPort()))
                     .hasLineCount(1);
