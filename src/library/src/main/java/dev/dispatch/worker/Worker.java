@@ -42,13 +42,11 @@ package dev.dispatch.worker;
  *
  * <h2>Deploys</h2>
  *
- * <p>An instance preserves the fields that only another version knows, also with {@code ignoreUnknown}. But if it changes
- * an element of a collection, that element loses such fields in two cases:
- *
- * <ul>
- *   <li>The same turn or call also changes the size of the collection.
- *   <li>The collection is a set, and the same turn or call also changes another element.
- * </ul>
+ * <p>An instance preserves the fields that only another version knows, also with {@code ignoreUnknown}. If it changes
+ * an element of a collection, it recognizes that element by a field whose value is unique in the collection. That key is
+ * {@code id}, or else the first text or field such as {@code orderId}. Without a key, a changed element keeps such fields
+ * only if its list keeps its size, or if nothing else in its set changes. A value that moves to another field or
+ * collection loses them.
  *
  * <p>The start is refused if the naming strategy of the mapper has changed. A custom strategy that only adds a prefix or
  * suffix is not detected, so add {@code @JsonAlias} with the old names before you deploy one.

@@ -1,5 +1,8 @@
 package dev.dispatch.engine.model.state;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toCollection;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -8,8 +11,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -124,43 +130,66 @@ final class UnknownFields {
         return differences;
     }
 
-    /**
-     * Maps the index of each former element of an array to its index in the next state. Equal elements match wherever they are. If the
-     * length has stayed the same, a changed element matches the former element at its index. In a set, it matches only if no other
-     * element has changed.
-     */
+    /** Maps the index of each former element of an array to its index in the next state. The surest signs of a match come first. */
     private Map<Integer, Integer> successors(JsonNode known, JsonNode next) {
         Map<Integer, Integer> successors = new HashMap<>();
-        Map<JsonNode, Deque<Integer>> indexes = new HashMap<>();
-        List<Integer> moved = new ArrayList<>();
-        for (int index = 0; index < Math.max(known.size(), next.size()); index++) {
-            if (known.size() == next.size() && known.get(index).equals(next.get(index))) {
-                successors.put(index, index);
-                continue;
-            }
-            if (index < known.size()) {
-                indexes.computeIfAbsent(known.get(index), element -> new ArrayDeque<>())
-                        .add(index);
-            }
-            if (index < next.size()) {
-                moved.add(index);
-            }
+        boolean keepsSize = known.size() == next.size();
+        if (keepsSize) {
+            match(known, next, successors, (array, index) -> List.of(index, array.get(index)));
         }
-        List<Integer> changed = new ArrayList<>();
-        for (int index : moved) {
-            Integer former =
-                    indexes.getOrDefault(next.get(index), new ArrayDeque<>()).poll();
-            if (former != null) {
-                successors.put(former, index);
-            } else if (known.size() == next.size()) {
-                changed.add(index);
-            }
-        }
-        if (!trees.isSet(known)) {
-            changed.forEach(index -> successors.putIfAbsent(index, index));
-        } else if (changed.size() == 1) {
-            indexes.values().forEach(gone -> gone.forEach(former -> successors.put(former, changed.get(0))));
+        match(known, next, successors, JsonNode::get);
+        keyOf(known, next)
+                .ifPresent(key -> match(
+                        known,
+                        next,
+                        successors,
+                        (array, index) -> array.get(index).path(key)));
+        if (keepsSize && !trees.isSet(known)) {
+            match(known, next, successors, (array, index) -> index);
+        } else if (keepsSize && successors.size() == known.size() - 1) {
+            match(known, next, successors, (array, index) -> "the only change of a set");
         }
         return successors;
+    }
+
+    /** Pairs the elements that have no partner yet, if their signs are equal. */
+    private static void match(
+            JsonNode known,
+            JsonNode next,
+            Map<Integer, Integer> successors,
+            BiFunction<JsonNode, Integer, Object> sign) {
+        Set<Integer> taken = new HashSet<>(successors.values());
+        Map<Object, Deque<Integer>> free = IntStream.range(0, known.size())
+                .filter(index -> !successors.containsKey(index))
+                .boxed()
+                .collect(groupingBy(index -> sign.apply(known, index), toCollection(ArrayDeque::new)));
+        for (int index = 0; index < next.size(); index++) {
+            Deque<Integer> formers = taken.contains(index) ? null : free.get(sign.apply(next, index));
+            if (formers != null && !formers.isEmpty()) {
+                successors.put(formers.remove(), index);
+            }
+        }
+    }
+
+    /**
+     * The field that identifies the elements. It is {@code id}, or else shows that no element has moved, or else is the first text or other
+     * id. A count or an amount would not do, because one element often gets the former value of another.
+     */
+    private static Optional<String> keyOf(JsonNode known, JsonNode next) {
+        JsonNode first = known.path(0);
+        List<String> unique = first.propertyNames().stream()
+                .filter(name -> Set.copyOf(values(known, name)).size() == known.size()
+                        && Set.copyOf(values(next, name)).size() == next.size())
+                .toList();
+        return Stream.<Predicate<String>>of(
+                        "id"::equals,
+                        name -> values(known, name).equals(values(next, name)),
+                        name -> first.get(name).isString() || name.endsWith("Id") || name.endsWith("_id"))
+                .flatMap(isKey -> unique.stream().filter(isKey))
+                .findFirst();
+    }
+
+    private static List<JsonNode> values(JsonNode array, String field) {
+        return array.valueStream().map(element -> element.path(field)).toList();
     }
 }

@@ -163,6 +163,74 @@ class UnknownFieldsTests {
                 .contains("{'id':3,'x':3}", "{'id':2,'x':2}", "{'id':7,'x':1}");
     }
 
+    record Task(int id, int tries) {}
+
+    record Tasks(List<Task> all) {
+        Tasks(Task... all) {
+            this(List.of(all));
+        }
+    }
+
+    private static final String TASKS =
+            "{'all':[{'id':1,'tries':0,'x':1},{'id':2,'tries':1,'x':2},{'id':3,'tries':2,'x':3}]}";
+
+    @Test
+    void changedElementKeepsItsFieldsWhenTheListGrowsOrShrinks() {
+        assertThat(turn(Tasks.class, TASKS, any -> new Tasks(new Task(2, 2))))
+                .isEqualTo("{'all':[{'id':2,'tries':2,'x':2}]}");
+        assertThat(turn(
+                        Tasks.class,
+                        TASKS,
+                        any -> new Tasks(new Task(4, 0), new Task(1, 1), new Task(2, 1), new Task(3, 2))))
+                .startsWith("{'all':[{'id':4,'tries':0},{'id':1,'tries':1,'x':1},{'id':2,'tries':1,'x':2},");
+    }
+
+    @Test
+    void changedElementKeepsItsOwnFieldsWhenItMoves() {
+        assertThat(turn(Tasks.class, TASKS, any -> new Tasks(new Task(2, 2), new Task(3, 2), new Task(4, 0))))
+                .isEqualTo("{'all':[{'id':2,'tries':2,'x':2},{'id':3,'tries':2,'x':3},{'id':4,'tries':0}]}");
+    }
+
+    @Test
+    void severalChangedElementsOfASetKeepTheirFields() {
+        record Pool(Set<Task> all) {}
+        assertThat(turn(Pool.class, TASKS, any -> new Pool(Set.of(new Task(1, 1), new Task(2, 2), new Task(3, 3)))))
+                .contains("{'id':1,'tries':1,'x':1}", "{'id':2,'tries':2,'x':2}", "{'id':3,'tries':3,'x':3}");
+    }
+
+    @Test
+    void elementWithoutAnIdIsKnownByItsFirstUniqueTextAndNeverByACount() {
+        record Line(int count, String unit, String sku) {}
+        record Cart(List<Line> all) {}
+        assertThat(turn(
+                        Cart.class,
+                        "{'all':[{'count':1,'unit':'kg','sku':'a','x':1},{'count':2,'unit':'kg','sku':'b','x':2}]}",
+                        any -> new Cart(List.of(new Line(2, "g", "a"), new Line(3, "l", "b"), new Line(1, "kg", "c")))))
+                .contains("'sku':'a','x':1}", "'sku':'b','x':2}", "'sku':'c'}");
+    }
+
+    @Test
+    void numberIsAKeyIfItsNameEndsWithId() {
+        record Refund(long cents, long orderId) {}
+        record Refunds(List<Refund> all) {}
+        assertThat(turn(
+                        Refunds.class,
+                        "{'all':[{'cents':5,'orderId':1,'x':1}]}",
+                        any -> new Refunds(List.of(new Refund(5, 2), new Refund(6, 1)))))
+                .isEqualTo("{'all':[{'cents':5,'orderId':2},{'cents':6,'orderId':1,'x':1}]}");
+    }
+
+    @Test
+    void textThatPassesToAnotherElementDoesNotTakeTheFieldsAlong() {
+        record Shift(String day, int number) {}
+        record Plan(List<Shift> all) {}
+        assertThat(turn(
+                        Plan.class,
+                        "{'all':[{'day':'Mon','number':1,'x':1},{'day':'Tue','number':2,'x':2}]}",
+                        any -> new Plan(List.of(new Shift("Tue", 1), new Shift("Wed", 2)))))
+                .isEqualTo("{'all':[{'day':'Tue','number':1,'x':1},{'day':'Wed','number':2,'x':2}]}");
+    }
+
     record Sorted(List<Item> items) {
         Sorted {
             items = items.stream().sorted(Comparator.comparing(Item::id)).toList();
