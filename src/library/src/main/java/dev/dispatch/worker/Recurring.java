@@ -25,7 +25,10 @@ import java.lang.annotation.Target;
  * {@code max-retry-after}.
  *
  * <p>Set either {@link #every} or {@link #cron}. All values can have placeholders, but no SpEL. The schedule
- * {@code "-"} disables the job. Disable a job at all instances or at none, because it waits while its owner lacks it.
+ * {@code "-"} disables the job.
+ *
+ * <p>Any instance can own a job, and the job waits while its owner lacks the method. So in a rolling deploy, a new job may
+ * start only when the old instances have stopped. For the same reason, disable a job at all instances or at none.
  *
  * <p>If a deploy changes the schedule, a missed run is dropped, unless it is also due by the new schedule. A failed run
  * is still retried. If no instance has the method any more, the job is terminated. But an application without any job
@@ -34,6 +37,9 @@ import java.lang.annotation.Target;
  * <p>The method must return only when its work is done. So the start is refused if it is {@code @Async} or a Kotlin
  * {@code suspend} function, or returns a future or a publisher. The start is also refused if the method has
  * {@code @Scheduled}, if it is private or final in a bean with a proxy, or if two jobs have the same name.
+ *
+ * <p>Dispatch finds jobs in the declared types of the beans. If the return type of a {@code @Bean} method hides a job,
+ * Dispatch refuses the bean when Spring creates it. That is at the start, unless the bean is lazy or no singleton.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -45,6 +45,10 @@ public final class Schedule {
     /**
      * One turn at this time, or immediately if it is in the past. After a turn, only a later time counts; an update can set any other. A deploy
      * that changes the time can bring a waiting turn forward, but never postpones or repeats it.
+     *
+     * <p>A message moves the turn only if the new state gives another time than the former state. So it does not postpone
+     * {@code at(now().plus(…))}, and frequent messages cannot keep that turn from running. For an idle timeout, call {@link Turn#next}
+     * in {@link Receiver#receive}, or keep the time in the state.
      */
     public static Schedule at(Instant time) {
         return new Schedule(At.of(time));
