@@ -46,7 +46,7 @@ final class ExactNumbers {
         return stored.subtract(new BigDecimal(value)).abs().compareTo(stored.ulp()) < 0;
     }
 
-    private static boolean isSameAmount(String number, String text) {
+    static boolean isSameAmount(String number, String text) {
         try {
             return number.equals(text) || new BigDecimal(number).compareTo(new BigDecimal(text)) == 0;
         } catch (NumberFormatException infiniteOrEmpty) {

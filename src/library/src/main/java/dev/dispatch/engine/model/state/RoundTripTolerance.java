@@ -90,14 +90,9 @@ final class RoundTripTolerance {
     }
 
     private static boolean isSameAmount(Number number, Number other) {
-        return isFinite(number)
-                && isFinite(other)
-                && new BigDecimal(number.toString()).compareTo(new BigDecimal(other.toString())) == 0;
-    }
-
-    private static boolean isFinite(Number number) {
         return NUMBERS.contains(number.getClass())
-                && (!(number instanceof Double || number instanceof Float) || Double.isFinite(number.doubleValue()));
+                && NUMBERS.contains(other.getClass())
+                && ExactNumbers.isSameAmount(number.toString(), other.toString());
     }
 
     private static boolean isTruncated(Date date, Date copy) {
