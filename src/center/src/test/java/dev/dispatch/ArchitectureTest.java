@@ -21,12 +21,12 @@ class ArchitectureTest {
     /** Our packages from the bottom up; each may depend on those above its line, except as {@link #HIDDEN} says. */
     private static final List<String> BOTTOM_UP = List.of(
             "center.settings",
+            "center.superhero",
             "center.replay",
             "center.cluster",
             "center.registry",
             "center.store",
             "center.patrol",
-            "center.superhero",
             "center.feed",
             "center.history",
             "center.web",

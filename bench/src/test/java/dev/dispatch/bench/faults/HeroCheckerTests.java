@@ -2,9 +2,9 @@ package dev.dispatch.bench.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.center.replay.TurnRandom;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.Turn;
+import dev.dispatch.center.superhero.TurnRandom;
 import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.grid.roster.Tombstone;
 import dev.dispatch.grid.roster.WorkerSnapshot;

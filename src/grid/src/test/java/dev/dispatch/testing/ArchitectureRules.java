@@ -38,6 +38,7 @@ public final class ArchitectureRules {
                     "dev.dispatch.engine.model.history",
                     "dev.dispatch.engine.model.mailbox",
                     "dev.dispatch.engine.model",
+                    "dev.dispatch.center.superhero",
                     "dev.dispatch.center.replay")
             .should()
             .onlyDependOnClassesThat()
@@ -48,6 +49,7 @@ public final class ArchitectureRules {
                     "dev.dispatch.engine.model.history",
                     "dev.dispatch.engine.model.mailbox",
                     "dev.dispatch.engine.model",
+                    "dev.dispatch.center.superhero",
                     "dev.dispatch.center.replay");
 
     @ArchTest

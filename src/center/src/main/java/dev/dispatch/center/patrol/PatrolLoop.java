@@ -6,9 +6,9 @@ import dev.dispatch.center.cluster.Takeover;
 import dev.dispatch.center.registry.HeroCommand;
 import dev.dispatch.center.registry.HeroEvent.Fallen;
 import dev.dispatch.center.registry.HeroEvent.Fallen.Fall;
-import dev.dispatch.center.replay.Kind;
 import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.settings.CenterProperties;
+import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.grid.cluster.TaskFailures;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.MembershipView;
@@ -46,7 +46,7 @@ class PatrolLoop {
     private static final Duration TAKEOVER_QUIET = Duration.ofSeconds(1);
 
     private final Rosters rosters;
-    private final Kind<?> kind;
+    private final TurnRules rules;
     private final Centers centers;
     private final InstantSource clock;
     private final Duration beat;
@@ -64,7 +64,7 @@ class PatrolLoop {
 
     PatrolLoop(
             Rosters rosters,
-            Kind<?> kind,
+            TurnRules rules,
             Centers centers,
             MigrationActivity migrations,
             InstantSource clusterClock,
@@ -73,7 +73,7 @@ class PatrolLoop {
             PatrolMetrics metrics,
             TaskFailures failures) {
         this.rosters = rosters;
-        this.kind = kind;
+        this.rules = rules;
         this.centers = centers;
         this.clock = clusterClock;
         this.beat = properties.patrol().beat();
@@ -106,7 +106,7 @@ class PatrolLoop {
     private void send(DueRosters.Beat due, Set<Integer> keys, Placement here, @Nullable MembershipView members) {
         long start = System.nanoTime();
         CompletionStage<Map<Integer, TurnReport>> answer = rosters.submit(
-                keys, new HeroCommand.Beat(new HeroCommand.TakeTurns(here, members, kind, !rosters.areStored())));
+                keys, new HeroCommand.Beat(new HeroCommand.TakeTurns(here, members, rules, !rosters.areStored())));
         inFlight.incrementAndGet(); // only now: a call that throws has no answer
         answer.whenComplete((reports, failure) -> {
             try {

@@ -3,9 +3,9 @@ package dev.dispatch.center.patrol;
 import dev.dispatch.center.cluster.CenterReport;
 import dev.dispatch.center.cluster.RollingRate;
 import dev.dispatch.center.cluster.Takeover;
-import dev.dispatch.center.replay.Kind;
 import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.replay.TurnReport.Lateness;
+import dev.dispatch.center.superhero.Turn.Outcome;
 import dev.dispatch.grid.roster.Placement.Reason;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Counter;
@@ -26,7 +26,7 @@ import org.springframework.stereotype.Component;
 @Component
 public class PatrolMetrics {
     private final MeterRegistry registry;
-    /** In the order of {@link Kind#outcomes}. */
+    /** In the order of {@link Outcome}. */
     private final List<Counter> turns;
 
     private final Counter fallen;
@@ -45,9 +45,10 @@ public class PatrolMetrics {
     private volatile long heroes;
     private volatile long takeoverGapMillis;
 
-    PatrolMetrics(MeterRegistry registry, Kind<?> kind) {
+    PatrolMetrics(MeterRegistry registry) {
         this.registry = registry;
-        this.turns = kind.outcomes().stream()
+        this.turns = Stream.of(Outcome.values())
+                .map(outcome -> outcome.name().toLowerCase(Locale.ROOT))
                 .map(outcome -> counter("dispatch.turns", "Turns taken here", "outcome", outcome))
                 .toList();
         this.fallen = counter("dispatch.heroes.fallen", "Superheroes that fell here");

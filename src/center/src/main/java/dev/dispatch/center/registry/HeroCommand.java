@@ -4,9 +4,9 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.center.replay.HeroRoster;
-import dev.dispatch.center.replay.Kind;
 import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.replay.UnsavedChanges;
+import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.MembershipView;
@@ -19,7 +19,7 @@ import java.util.Map.Entry;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A change of a roster of heroes. */
+/** A change of a roster of heroes. The rules are called {@code kind}, because the names of components are part of the protocol. */
 public interface HeroCommand<R> extends RosterCommand<R> {
     R run(HeroRoster roster);
 
@@ -73,12 +73,12 @@ public interface HeroCommand<R> extends RosterCommand<R> {
      *
      * @param creates whether it creates rosters that do not exist yet; false if they are loaded from a store
      */
-    record TakeTurns(Placement here, @Nullable MembershipView members, Kind<?> kind, boolean creates)
+    record TakeTurns(Placement here, @Nullable MembershipView members, TurnRules kind, boolean creates)
             implements HeroCommand<TurnReport> {
         @Override
         public @Nullable TurnReport process(Entry<Integer, @Nullable Roster> entry) {
             if (creates && entry.getValue() == null) {
-                entry.setValue(new HeroRoster(kind.states()));
+                entry.setValue(new HeroRoster());
             }
             return HeroCommand.super.process(entry);
         }
@@ -90,7 +90,7 @@ public interface HeroCommand<R> extends RosterCommand<R> {
     }
 
     /** Enlists workers in a roster, and answers how many had a free name. */
-    record Enlist(UUID command, List<String> names, long now, Kind<?> kind) implements HeroCommand<Integer> {
+    record Enlist(UUID command, List<String> names, long now, TurnRules kind) implements HeroCommand<Integer> {
         @Override
         public Integer run(HeroRoster roster) {
             return roster.enlist(command, names, now, kind);
@@ -98,7 +98,7 @@ public interface HeroCommand<R> extends RosterCommand<R> {
     }
 
     /** Enlists one worker, and answers its state; no worker if the name is taken. */
-    record EnlistOne(UUID command, String name, long now, Kind<?> kind) implements HeroCommand<WorkerLookupResult> {
+    record EnlistOne(UUID command, String name, long now, TurnRules kind) implements HeroCommand<WorkerLookupResult> {
         @Override
         public WorkerLookupResult run(HeroRoster roster) {
             if (roster.enlist(command, List.of(name), now, kind) == 0) {

@@ -3,11 +3,12 @@ package dev.dispatch.center.registry;
 import static dev.dispatch.grid.member.RecordCodec.recordType;
 
 import dev.dispatch.center.replay.HeroRoster;
-import dev.dispatch.center.replay.Kind;
 import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.replay.TurnReport.Lateness;
 import dev.dispatch.center.replay.UnsavedChanges;
 import dev.dispatch.center.replay.WriteBehindLog;
+import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.grid.member.CompactType;
 import dev.dispatch.grid.registry.ProtocolTypes;
 import dev.dispatch.grid.roster.MembershipView;
@@ -16,16 +17,12 @@ import java.util.Objects;
 
 /** The Compact types of what is sent to rosters of heroes and to planned terminations, and of the answers. */
 public final class HeroProtocol {
-    public static List<CompactType<?>> types(Kind<?> kind) {
+    public static List<CompactType<?>> types() {
         var takeTurns = recordType("dispatch.take-turns", HeroCommand.TakeTurns.class);
         return ProtocolTypes.with(
-                ProtocolTypes.roster(
-                        new HeroRoster(kind.states()),
-                        HeroRoster.Extras.class,
-                        HeroRoster::extras,
-                        (snapshot, extras) -> HeroRoster.of(kind.states(), snapshot, extras)),
-                recordType("dispatch.state", kind.states().type()),
-                recordType("dispatch.kind", ((Record) kind).getClass()),
+                ProtocolTypes.roster(new HeroRoster(), HeroRoster.Extras.class, HeroRoster::extras, HeroRoster::of),
+                recordType("dispatch.state", Superhero.class),
+                recordType("dispatch.kind", TurnRules.class),
                 recordType("dispatch.mark-saved", HeroCommand.MarkSaved.class),
                 recordType("dispatch.change-columns", WriteBehindLog.ChangeColumns.class),
                 recordType("dispatch.find-unsaved", HeroCommand.FindUnsaved.class),

@@ -1,6 +1,8 @@
 package dev.dispatch.center.registry;
 
-import dev.dispatch.center.replay.Kind;
+import dev.dispatch.center.superhero.CountFormat;
+import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.grid.registry.HeapCapacity;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.RosterQuery;
@@ -44,7 +46,7 @@ public class HeroRegistry {
     private final HeroRosterClient client;
     private final WorkerPager pager;
     private final HeapCapacity capacity;
-    private final Kind<?> kind;
+    private final TurnRules rules;
     private final InstantSource clock;
     private final ApplicationEventPublisher events;
 
@@ -52,14 +54,14 @@ public class HeroRegistry {
             Rosters rosters,
             HeroRosterClient client,
             HeapCapacity capacity,
-            Kind<?> kind,
+            TurnRules rules,
             InstantSource clusterClock,
             ApplicationEventPublisher events) {
         this.rosters = rosters;
         this.client = client;
-        this.pager = new WorkerPager(rosters, client, kind.states().sortKeys());
+        this.pager = new WorkerPager(rosters, client, Superhero.SORT_KEYS);
         this.capacity = capacity;
-        this.kind = kind;
+        this.rules = rules;
         this.clock = clusterClock;
         this.events = events;
     }
@@ -68,7 +70,7 @@ public class HeroRegistry {
     public Optional<LocatedWorker> enlist(WorkerName name) {
         int key = rosters.key(name.value());
         HeroCommand.EnlistOne command =
-                new HeroCommand.EnlistOne(UUID.randomUUID(), name.value(), clock.millis(), kind);
+                new HeroCommand.EnlistOne(UUID.randomUUID(), name.value(), clock.millis(), rules);
         WorkerSnapshot enlisted = client.execute(key, command).worker();
         if (enlisted == null) {
             return Optional.empty();
@@ -83,19 +85,19 @@ public class HeroRegistry {
      *
      * @throws InsufficientMemoryException with the number that would fit
      */
-    public void requireMemory(int workers) {
+    void requireMemory(int workers) {
         long free = capacity.bytes() / BYTES_PER_COPY - count();
         if (workers > free) {
             throw new InsufficientMemoryException(String.format(
                     Locale.ENGLISH,
                     "%s do not fit into the heaps of the centers; %,d more would fit",
-                    kind.count(workers),
+                    CountFormat.superheroes(workers),
                     Math.max(0, free)));
         }
     }
 
     /** Keeps the answers to these commands for as long as if they were executed now, and returns how many workers they have enlisted. */
-    public int renew(List<UUID> commands) {
+    int renew(List<UUID> commands) {
         HeroCommand.RenewBatch renew = new HeroCommand.RenewBatch(commands, clock.millis());
         return client.sum(rosters.all().stream().collect(Collectors.toMap(key -> key, key -> renew)));
     }
@@ -106,7 +108,7 @@ public class HeroRegistry {
         Map<Integer, HeroCommand.Enlist> commands = new HashMap<>();
         names.stream()
                 .collect(Collectors.groupingBy(rosters::key))
-                .forEach((key, part) -> commands.put(key, new HeroCommand.Enlist(command, part, now, kind)));
+                .forEach((key, part) -> commands.put(key, new HeroCommand.Enlist(command, part, now, rules)));
         return client.sum(commands);
     }
 

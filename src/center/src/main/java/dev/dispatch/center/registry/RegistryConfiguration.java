@@ -3,7 +3,8 @@ package dev.dispatch.center.registry;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
-import dev.dispatch.center.replay.Kind;
+import dev.dispatch.center.settings.CenterProperties;
+import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.TaskFailures;
 import dev.dispatch.grid.member.CompactType;
@@ -28,7 +29,18 @@ class RegistryConfiguration {
     static final String ROSTERS = "rosters";
 
     @Bean
-    MemberConfigCustomizer rosterData(DispatchProperties properties, Kind<?> kind) {
+    TurnRules rules(CenterProperties properties) {
+        CenterProperties.Hero hero = properties.hero();
+        return new TurnRules(
+                hero.turnInterval(),
+                hero.restProbability(),
+                hero.winProbability(),
+                hero.maxWound(),
+                hero.maxRecovery());
+    }
+
+    @Bean
+    MemberConfigCustomizer rosterData(DispatchProperties properties) {
         int backups = properties.cluster().backups();
         return config -> {
             MapConfig rosters = Rosters.mapConfig(ROSTERS, backups, RegistryMergePolicy.class);
@@ -37,7 +49,7 @@ class RegistryConfiguration {
                     .setBackupCount(backups)
                     .setTimeToLiveSeconds((int) PlannedTerminations.RETENTION.toSeconds())
                     .setMergePolicyConfig(rosters.getMergePolicyConfig()));
-            CompactType.register(config, HeroProtocol.types(kind));
+            CompactType.register(config, HeroProtocol.types());
         };
     }
 

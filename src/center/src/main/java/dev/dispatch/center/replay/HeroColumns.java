@@ -1,5 +1,9 @@
 package dev.dispatch.center.replay;
 
+import static dev.dispatch.center.superhero.Superhero.WIDTH;
+
+import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.center.superhero.TurnRandom;
 import dev.dispatch.grid.roster.WorkerColumns;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Arrays;
@@ -8,12 +12,10 @@ import java.util.function.IntToLongFunction;
 
 /** The columns of a {@link HeroRoster}: 149 to 161 bytes for each superhero, including its name. */
 final class HeroColumns extends WorkerColumns {
-    final StateType<?> type;
-
     /** The cached {@link TurnRandom#seed} of each hero, because reading a name costs more than the rest of a turn. */
     long[] seed = {};
 
-    /** The states, one after the other; each has {@link StateType#width} numbers. */
+    /** The states, one after the other; each has {@link Superhero#WIDTH} numbers. */
     int[] states = {};
 
     /** How often the roster had moved when each hero enlisted. */
@@ -21,14 +23,13 @@ final class HeroColumns extends WorkerColumns {
 
     final PlacementHistory placements = new PlacementHistory();
 
-    HeroColumns(StateType<?> type) {
-        super(type.sortKeys());
-        this.type = type;
+    HeroColumns() {
+        super(Superhero.SORT_KEYS);
     }
 
     @Override
-    protected Record state(int slot) {
-        return type.read(states, slot * type.width());
+    protected Superhero state(int slot) {
+        return Superhero.read(states, slot * WIDTH);
     }
 
     @Override
@@ -50,7 +51,7 @@ final class HeroColumns extends WorkerColumns {
     protected void setState(int slot, Record state) {
         seed[slot] = TurnRandom.seed(name[slot], enlistedAt[slot]);
         enlistedInEpoch[slot] = placements.epoch();
-        type.write(state, states, slot * type.width());
+        ((Superhero) state).write(states, slot * WIDTH);
     }
 
     /** Must be called after the other columns are loaded. */
@@ -63,17 +64,16 @@ final class HeroColumns extends WorkerColumns {
     @Override
     protected void copyState(WorkerColumns from, int fromSlot, int slot) {
         HeroColumns heroes = (HeroColumns) from;
-        int width = type.width();
         seed[slot] = heroes.seed[fromSlot];
         enlistedInEpoch[slot] = heroes.enlistedInEpoch[fromSlot];
-        System.arraycopy(heroes.states, fromSlot * width, states, slot * width, width);
+        System.arraycopy(heroes.states, fromSlot * WIDTH, states, slot * WIDTH, WIDTH);
     }
 
     @Override
     protected void resizeStates(int capacity) {
         seed = Arrays.copyOf(seed, capacity);
         enlistedInEpoch = Arrays.copyOf(enlistedInEpoch, capacity);
-        states = Arrays.copyOf(states, Math.multiplyExact(capacity, type.width()));
+        states = Arrays.copyOf(states, Math.multiplyExact(capacity, WIDTH));
     }
 
     /** The state with more turns wins, as the other is only behind. */
@@ -88,9 +88,8 @@ final class HeroColumns extends WorkerColumns {
 
     @Override
     protected IntToLongFunction sortValues(String key) {
-        int place = List.copyOf(type.sortKeys().numbers().keySet()).indexOf(key);
-        int width = type.width();
+        int place = List.copyOf(Superhero.SORT_KEYS.numbers().keySet()).indexOf(key);
         // the components come first, in the order of the row
-        return 0 <= place && place < width ? slot -> states[slot * width + place] : super.sortValues(key);
+        return 0 <= place && place < WIDTH ? slot -> states[slot * WIDTH + place] : super.sortValues(key);
     }
 }

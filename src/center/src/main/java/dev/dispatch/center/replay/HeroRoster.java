@@ -1,5 +1,7 @@
 package dev.dispatch.center.replay;
 
+import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.grid.roster.MembershipView;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.Roster;
@@ -14,7 +16,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A roster whose turns are a pure function of its {@link Kind}: the owner and its backups take each turn themselves. */
+/** A roster whose turns are a pure function of the {@link TurnRules}: the owner and its backups take each turn themselves. */
 public final class HeroRoster extends Roster {
     private static final long RETRY_MILLIS = 1_000;
 
@@ -33,8 +35,8 @@ public final class HeroRoster extends Roster {
             int[] enlistedInEpoch,
             WriteBehindLog.@Nullable ChangeColumns changes) {}
 
-    public HeroRoster(StateType<?> states) {
-        this(new HeroColumns(states));
+    public HeroRoster() {
+        this(new HeroColumns());
     }
 
     private HeroRoster(HeroColumns heroes) {
@@ -43,15 +45,15 @@ public final class HeroRoster extends Roster {
     }
 
     /** A roster that records its changes for the store. {@code position} must be higher than any position of an earlier roster of the same heroes. */
-    public static HeroRoster stored(StateType<?> states, long position) {
-        HeroRoster roster = new HeroRoster(states);
+    public static HeroRoster stored(long position) {
+        HeroRoster roster = new HeroRoster();
         roster.changes = new WriteBehindLog(position);
         return roster;
     }
 
     /** Restores a copy, whose arrays become part of the roster. */
-    public static HeroRoster of(StateType<?> states, RosterSnapshot snapshot, Extras extras) {
-        HeroRoster roster = new HeroRoster(states);
+    public static HeroRoster of(RosterSnapshot snapshot, Extras extras) {
+        HeroRoster roster = new HeroRoster();
         roster.load(snapshot);
         roster.load(Tombstone.Cause.FALLEN, extras.fallen());
         roster.heroes.loadStates(extras.states());
@@ -63,7 +65,7 @@ public final class HeroRoster extends Roster {
 
     public Extras extras() {
         return new Extras(
-                Arrays.copyOf(heroes.states, size() * heroes.type.width()),
+                Arrays.copyOf(heroes.states, size() * Superhero.WIDTH),
                 tombstoneColumns(Tombstone.Cause.FALLEN),
                 epoch(),
                 placements(),
@@ -74,7 +76,7 @@ public final class HeroRoster extends Roster {
     @Override
     protected Roster mergedWith(Roster roster) {
         HeroRoster other = (HeroRoster) roster;
-        HeroRoster merged = new HeroRoster(heroes.type);
+        HeroRoster merged = new HeroRoster();
         merged.mergeSides(this, other);
         // The side that has moved more often decides only where the roster lives
         PlacementHistory latest = PlacementHistory.latest(heroes.placements, other.heroes.placements);
@@ -84,13 +86,13 @@ public final class HeroRoster extends Roster {
     }
 
     /** Enlists heroes whose name is free, and returns how many. A repeated command changes nothing and returns the same. */
-    public int enlist(UUID command, List<String> names, long now, Kind<?> kind) {
-        return enlistAbsent(command, names, now, kind::newcomer);
+    public int enlist(UUID command, List<String> names, long now, TurnRules rules) {
+        return enlistAbsent(command, names, now, rules::newcomer);
     }
 
     /** Takes all turns that are due at {@code until}, and then moves all deadlines by {@code shiftMillis}. */
-    public void replay(long until, long shiftMillis, Kind<?> kind) {
-        RosterBeat<?> beat = new RosterBeat<>(kind);
+    public void replay(long until, long shiftMillis, TurnRules rules) {
+        RosterBeat beat = new RosterBeat(rules);
         long next;
         do {
             next = beat.run(this, heroes, until);
@@ -114,8 +116,8 @@ public final class HeroRoster extends Roster {
      * @param here the center that sends the beat and owns the roster; {@code since} is the time of the beat
      * @param members determines the reason for a move; null if the roster is expected to be at home
      */
-    public TurnReport takeTurns(Placement here, @Nullable MembershipView members, Kind<?> kind) {
-        RosterBeat<?> beat = new RosterBeat<>(kind);
+    public TurnReport takeTurns(Placement here, @Nullable MembershipView members, TurnRules rules) {
+        RosterBeat beat = new RosterBeat(rules);
         try {
             return takeTurns(beat, here, members);
         } catch (OutOfMemoryError e) {
@@ -126,7 +128,7 @@ public final class HeroRoster extends Roster {
         }
     }
 
-    private TurnReport takeTurns(RosterBeat<?> beat, Placement here, @Nullable MembershipView members) {
+    private TurnReport takeTurns(RosterBeat beat, Placement here, @Nullable MembershipView members) {
         boolean moves = !isAt(here.centerId());
         if (moves && !placements().isEmpty() && members == null) {
             return beat.report(size(), nextDueAt(), null);

@@ -1,6 +1,10 @@
 package dev.dispatch.center.replay;
 
 import dev.dispatch.center.replay.TurnReport.Lateness;
+import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.center.superhero.Turn.Outcome;
+import dev.dispatch.center.superhero.TurnRandom;
+import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.Tombstone;
@@ -12,23 +16,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One pass over a roster's workers in which each takes at most one due turn, with the counts for the report. */
-final class RosterBeat<S extends Record> {
+final class RosterBeat {
     private final TurnRandom random = new TurnRandom();
-    private final Kind<S> kind;
+    private final TurnRules rules;
 
     private final long interval;
-    private final int[] outcomes;
+    private final int[] outcomes = new int[Outcome.values().length];
     private final long[] lateCounts = new long[Lateness.BOUNDS_MILLIS.size() + 1];
     private final List<String> fallenNames = new ArrayList<>(0);
     private long lateSumMillis;
     private long lateMaxMillis;
     private String failure = "";
 
-    RosterBeat(Kind<S> kind) {
-        this.kind = kind;
+    RosterBeat(TurnRules rules) {
+        this.rules = rules;
 
-        this.interval = kind.turnInterval().toMillis();
-        this.outcomes = new int[kind.outcomes().size()];
+        this.interval = rules.turnInterval().toMillis();
     }
 
     /** Takes due turns, and returns the time of the next due turn or {@link Roster#NEVER}. */
@@ -57,15 +60,13 @@ final class RosterBeat<S extends Record> {
 
     /** Returns whether it was the last turn of the worker. */
     private boolean takeTurn(HeroColumns workers, int slot) {
-        StateType<S> type = kind.states();
-        int at = slot * type.width();
-        S before = type.read(workers.states, at);
+        Superhero before = workers.state(slot);
         random.reset(workers.seed[slot], workers.turns[slot]);
-        S after = kind.turn(before, random);
-        boolean isOver = kind.isOver(after);
-        outcomes[kind.outcome(before, after)]++;
+        Superhero after = rules.turn(before, random);
+        boolean isOver = rules.isOver(after);
+        outcomes[Outcome.of(before, after).ordinal()]++;
         // only now, as nothing may throw an exception between a turn and its deadline
-        type.write(after, workers.states, at);
+        after.write(workers.states, slot * Superhero.WIDTH);
         workers.turns[slot]++;
         return isOver;
     }

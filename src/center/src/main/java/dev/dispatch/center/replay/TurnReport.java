@@ -1,5 +1,6 @@
 package dev.dispatch.center.replay;
 
+import dev.dispatch.center.superhero.Turn.Outcome;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.Roster;
 import java.util.List;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param workers in the roster after the beat
  * @param nextTurnAt when its next beat is due; see {@link Roster#nextDueAt}
- * @param outcomes how many turns had each of {@link Kind#outcomes}
+ * @param outcomes how many turns had each {@link Outcome}
  * @param movedFrom the previous placement, if this was the first beat at a new center and the roster had workers
  * @param failure the exception that ended the beat early, after the turns in this report; empty if there was none
  */

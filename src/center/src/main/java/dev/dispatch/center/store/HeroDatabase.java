@@ -1,8 +1,7 @@
 package dev.dispatch.center.store;
 
 import dev.dispatch.center.replay.HeroRoster;
-import dev.dispatch.center.replay.Kind;
-import dev.dispatch.center.replay.StateType;
+import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.Tombstone.Cause;
 import dev.dispatch.grid.roster.WorkerSnapshot;
@@ -64,23 +63,20 @@ class HeroDatabase {
     private final Database database;
     private final HeroWriter writer;
     private final String cluster;
-    private final StateType<?> states;
-    private final RecordColumns state;
+    private final RecordColumns state = new RecordColumns(Superhero.class);
     private final Upsert upsert;
     private final RunTable runs;
 
-    HeroDatabase(DataSource dataSource, Dialect dialect, String place, String cluster, Kind<?> kind) {
-        this(new Database(dataSource, dialect, place, names(cluster)), cluster, kind);
+    HeroDatabase(DataSource dataSource, Dialect dialect, String place, String cluster) {
+        this(new Database(dataSource, dialect, place, names(cluster)), cluster);
     }
 
-    HeroDatabase(Database database, String cluster, Kind<?> kind) {
+    HeroDatabase(Database database, String cluster) {
         this.database = database;
         this.cluster = cluster;
-        this.states = kind.states();
-        this.state = new RecordColumns(states.type());
         this.upsert = new Upsert("heroes", COLUMNS + ", " + String.join(", ", state.names()), 2, HeroWriter.REPLACES);
         this.writer = new HeroWriter(database, upsert);
-        this.runs = new RunTable(database, kind);
+        this.runs = new RunTable(database);
     }
 
     static TableNames names(String cluster) {
@@ -173,7 +169,7 @@ class HeroDatabase {
         Map<Integer, List<WorkerSnapshot>> living = heroes.stream()
                 .filter(stored -> stored.hero().isAlive())
                 .collect(Collectors.groupingBy(Stored::run, Collectors.mapping(Stored::hero, Collectors.toList())));
-        HeroRoster loaded = HeroRoster.stored(states, now * POSITIONS_PER_MILLI);
+        HeroRoster loaded = HeroRoster.stored(now * POSITIONS_PER_MILLI);
         heroes.stream()
                 .map(Stored::hero)
                 .filter(hero -> !hero.isAlive())

@@ -1,7 +1,6 @@
 package dev.dispatch.center.store;
 
 import com.hazelcast.config.MapConfig;
-import dev.dispatch.center.replay.Kind;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.member.MemberConfigCustomizer;
 import dev.dispatch.grid.settings.DispatchProperties;
@@ -38,12 +37,11 @@ class HeroStoreConfiguration {
     }
 
     @Bean
-    HeroDatabase heroDatabase(DataSource storeConnections, DispatchProperties properties, Kind<?> kind) {
+    HeroDatabase heroDatabase(DataSource storeConnections, DispatchProperties properties) {
         return new HeroDatabase(
                 storeConnections,
                 properties.store().url() != null ? Dialect.POSTGRESQL : Dialect.SQLITE,
                 StoreLocation.of(properties).map(StoreLocation::toString).orElse("none"),
-                properties.cluster().name(),
-                kind);
+                properties.cluster().name());
     }
 }

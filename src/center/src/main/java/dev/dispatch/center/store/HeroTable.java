@@ -4,8 +4,9 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.center.registry.HeroEvent;
-import dev.dispatch.center.replay.Kind;
 import dev.dispatch.center.settings.CenterProperties;
+import dev.dispatch.center.superhero.CountFormat;
+import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.registry.RosterCommand;
@@ -67,7 +68,7 @@ class HeroTable implements StoreTable {
     private final Rosters rosters;
     private final Instances centers;
     private final HeroDatabase database;
-    private final Kind<?> kind;
+    private final TurnRules rules;
     private final InstantSource clock;
     private final CenterProperties.Store settings;
     private final boolean resumes;
@@ -90,7 +91,7 @@ class HeroTable implements StoreTable {
             Rosters rosters,
             Instances centers,
             HeroDatabase database,
-            Kind<?> kind,
+            TurnRules rules,
             InstantSource clusterClock,
             CenterProperties properties,
             ApplicationEventPublisher events) {
@@ -98,7 +99,7 @@ class HeroTable implements StoreTable {
         this.rosters = rosters;
         this.centers = centers;
         this.database = database;
-        this.kind = kind;
+        this.rules = rules;
         this.clock = clusterClock;
         this.settings = properties.store();
         this.resumes = settings.afterOutage() == CenterProperties.AfterOutage.RESUME;
@@ -123,7 +124,7 @@ class HeroTable implements StoreTable {
                 run = present != null
                         ? join(present)
                         : database.runs()
-                                .open(clock::millis, kind, rosters.all().size(), resumes, settings.acceptRules());
+                                .open(clock::millis, rules, rosters.all().size(), resumes, settings.acceptRules());
             }
         } catch (StoreException e) {
             if (e.isPermanent()) {
@@ -226,7 +227,7 @@ class HeroTable implements StoreTable {
             database.deleteEnded(now - settings.retention().toMillis(), MAX_ENDED, now - ENDS_MILLIS);
             cleanedAt = now;
         }
-        long period = TURNS_BETWEEN_REFRESHES * kind.turnInterval().toMillis();
+        long period = TURNS_BETWEEN_REFRESHES * rules.turnInterval().toMillis();
         Set<RosterId> due = new HashSet<>(loaded);
         due.removeIf(id -> {
             long delay = id.key() * period / rosters.all().size();
@@ -265,7 +266,8 @@ class HeroTable implements StoreTable {
         int heroes = restored.get();
         if (heroes > 0) {
             Duration took = Duration.ofNanos(System.nanoTime() - start);
-            log.info("Restored {} from {} in {} ms", kind.count(heroes), database().place, took.toMillis());
+            log.info(
+                    "Restored {} from {} in {} ms", CountFormat.superheroes(heroes), database().place, took.toMillis());
             events.publishEvent(new HeroEvent.Restored(heroes, database().place, took, rosters.localInstanceName()));
         }
     }

@@ -1,6 +1,6 @@
 package dev.dispatch.center.store;
 
-import dev.dispatch.center.replay.Kind;
+import dev.dispatch.center.superhero.TurnRules;
 
 /**
  * The life of a cluster from a cold start until its last center stops. Times are in milliseconds of the cluster's clock.
@@ -11,7 +11,7 @@ import dev.dispatch.center.replay.Kind;
  * @param partitions how many rosters the cluster has
  * @param rules the rules of all turns in this run
  */
-record Run(int number, long startedAt, long lastAliveAt, long shiftMillis, int partitions, Kind<?> rules) {
+record Run(int number, long startedAt, long lastAliveAt, long shiftMillis, int partitions, TurnRules rules) {
 
     /** Whether this is the same run, perhaps at another time. Another cluster has runs with the same numbers. */
     boolean isSame(Run other) {

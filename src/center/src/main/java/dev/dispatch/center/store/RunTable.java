@@ -1,6 +1,6 @@
 package dev.dispatch.center.store;
 
-import dev.dispatch.center.replay.Kind;
+import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.StoreException;
 import java.util.Collections;
@@ -14,15 +14,14 @@ final class RunTable {
     /** A cluster counts as stopped if no center has reported for longer. */
     private static final long ALIVE_MILLIS = 10_000;
 
-    private final Database database;
-    private final RecordColumns rules;
-    private final String columns;
+    private static final RecordColumns RULES = new RecordColumns(TurnRules.class);
+    private static final String COLUMNS =
+            "number, started_at, last_alive_at, shift_millis, partitions, " + String.join(", ", RULES.names());
 
-    RunTable(Database database, Kind<?> kind) {
+    private final Database database;
+
+    RunTable(Database database) {
         this.database = database;
-        this.rules = new RecordColumns(kind.getClass());
-        this.columns =
-                "number, started_at, last_alive_at, shift_millis, partitions, " + String.join(", ", rules.names());
     }
 
     /**
@@ -30,14 +29,14 @@ final class RunTable {
      * get the same run.
      *
      * @param clock read after the lock is acquired: the wait for it can be longer than a silent cluster counts as alive
-     * @param kind the rules of this center
+     * @param rules those of this center
      * @param partitions how many rosters the cluster has
      * @param resume whether time stood still while no center was up, so that deadlines move by that time; if not, they move only
      *     back with a clock that went back
      * @param acceptRules whether the rules may differ from those of the latest run; a new run starts then
      * @throws StoreException permanent if the rules differ and are not accepted, if the number of rosters differs, or if the file is damaged
      */
-    Run open(LongSupplier clock, Kind<?> kind, int partitions, boolean resume, boolean acceptRules) {
+    Run open(LongSupplier clock, TurnRules rules, int partitions, boolean resume, boolean acceptRules) {
         database.requireUndamaged(null);
         return database.write(jdbc -> {
             // Other centers that open a run wait here for the end of this transaction
@@ -45,10 +44,10 @@ final class RunTable {
             long now = clock.getAsLong();
             List<Run> runs = all(jdbc);
             if (runs.isEmpty()) {
-                return insert(jdbc, new Run(1, now, now, 0, partitions, kind));
+                return insert(jdbc, new Run(1, now, now, 0, partitions, rules));
             }
             Run latest = runs.get(runs.size() - 1);
-            String differences = rules.differences("DISPATCH_HERO", kind, latest.rules());
+            String differences = RULES.differences("DISPATCH_HERO", rules, latest.rules());
             if (!differences.isEmpty() && !acceptRules) {
                 throw new StoreException(
                         "%s, but the heroes in %s have lived by other rules; set them back, or set DISPATCH_STORE_ACCEPT_RULES=true to go on by the new ones"
@@ -67,8 +66,8 @@ final class RunTable {
                 recordHeartbeat(jdbc, latest.number(), now);
                 return latest;
             }
-            long shift = kind.roundDown(resume ? outage : Math.min(0, outage));
-            return insert(jdbc, new Run(latest.number() + 1, now, now, shift, partitions, kind));
+            long shift = rules.roundDown(resume ? outage : Math.min(0, outage));
+            return insert(jdbc, new Run(latest.number() + 1, now, now, shift, partitions, rules));
         });
     }
 
@@ -76,10 +75,10 @@ final class RunTable {
         Object[] values = Stream.concat(
                         Stream.of(
                                 run.number(), run.startedAt(), run.lastAliveAt(), run.shiftMillis(), run.partitions()),
-                        rules.values(run.rules()))
+                        RULES.values(run.rules()))
                 .toArray();
         String marks = String.join(", ", Collections.nCopies(values.length, "?"));
-        jdbc.update("INSERT INTO runs (" + columns + ") VALUES (" + marks + ") ON CONFLICT DO NOTHING", values);
+        jdbc.update("INSERT INTO runs (" + COLUMNS + ") VALUES (" + marks + ") ON CONFLICT DO NOTHING", values);
         return run;
     }
 
@@ -95,10 +94,10 @@ final class RunTable {
 
     private List<Run> all(JdbcTemplate jdbc) {
         return jdbc.query(
-                "SELECT " + columns + " FROM runs ORDER BY number",
-                (row, index) ->
-                        new Run(row.getInt(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getInt(5), (Kind<?>)
-                                rules.read(row, 6)));
+                "SELECT " + COLUMNS + " FROM runs ORDER BY number",
+                (row, index) -> new Run(
+                        row.getInt(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getInt(5), (TurnRules)
+                                RULES.read(row, 6)));
     }
 
     /** Reports that the cluster is up. An earlier time than the reported one changes nothing. */

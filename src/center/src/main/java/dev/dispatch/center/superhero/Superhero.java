@@ -1,10 +1,12 @@
 package dev.dispatch.center.superhero;
 
-import dev.dispatch.center.replay.StateType;
+import dev.dispatch.grid.roster.SortKeys;
 import dev.dispatch.grid.roster.WorkerSnapshot;
-import java.lang.invoke.MethodHandles;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.ToLongFunction;
 
 /**
  * The state of a hero. Rosters, the store, the sort orders, the API and the page follow from this definition. CONTRIBUTING.md says how to add a
@@ -13,11 +15,15 @@ import java.util.Objects;
  * @param health whole points, at most 100; a hero without health falls
  */
 public record Superhero(int health, Activity activity, int fightsWon, int fightsLost, int rests) {
-    /** How rosters keep it. */
-    public static final StateType<Superhero> TYPE =
-            StateType.of(MethodHandles.lookup(), Superhero.class, Map.of("winRate", Superhero::winRate));
+    /** The length of the row in which a roster keeps a hero: one number for each component. */
+    public static final int WIDTH = 5;
+
+    /** The components in the order of the row, and then what derives from them. */
+    public static final SortKeys<Superhero> SORT_KEYS = sortKeys();
 
     public static final int FULL_HEALTH = 100;
+
+    private static final Activity[] ACTIVITIES = Activity.values();
 
     /** Accepts an activity that only newer centers know. */
     public Superhero {
@@ -44,6 +50,30 @@ public record Superhero(int health, Activity activity, int fightsWon, int fights
     /** The state of a worker that is a hero. */
     public static Superhero of(WorkerSnapshot worker) {
         return (Superhero) worker.state();
+    }
+
+    /** Reads the row that begins at an index. */
+    public static Superhero read(int[] rows, int at) {
+        return new Superhero(rows[at], ACTIVITIES[rows[at + 1]], rows[at + 2], rows[at + 3], rows[at + 4]);
+    }
+
+    public void write(int[] rows, int at) {
+        rows[at] = health;
+        rows[at + 1] = activity.ordinal();
+        rows[at + 2] = fightsWon;
+        rows[at + 3] = fightsLost;
+        rows[at + 4] = rests;
+    }
+
+    private static SortKeys<Superhero> sortKeys() {
+        Map<String, ToLongFunction<Superhero>> numbers = new LinkedHashMap<>();
+        numbers.put("health", Superhero::health);
+        numbers.put("activity", hero -> hero.activity.ordinal());
+        numbers.put("fightsWon", Superhero::fightsWon);
+        numbers.put("fightsLost", Superhero::fightsLost);
+        numbers.put("rests", Superhero::rests);
+        numbers.put("winRate", Superhero::winRate);
+        return new SortKeys<>(Superhero.class, Collections.unmodifiableMap(numbers));
     }
 
     Superhero won() {

@@ -1,13 +1,10 @@
 package dev.dispatch.center.superhero;
 
-import dev.dispatch.center.replay.TurnRandom;
 import dev.dispatch.grid.roster.Tombstone;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Stream;
 
 /**
  * One turn of a hero. Turns are not stored: a turn is a pure function of the hero, the turn's number and the rules, so they
@@ -21,16 +18,11 @@ public record Turn(int number, Instant dueAt, Outcome outcome, int health) {
     /** Turns replayed before the requested ones. In so many turns, a hero is at full health at least once, unless it hardly ever rests. */
     private static final int WARM_UP = 10_000;
 
-    /** The result of a turn. */
+    /** The result of a turn. The order of the constants is part of the protocol. */
     public enum Outcome {
         WON("Won a fight"),
         LOST("Lost a fight"),
         RESTED("Rested");
-
-        /** In lower case, in the order of the constants. */
-        static final List<String> NAMES = Stream.of(values())
-                .map(outcome -> outcome.name().toLowerCase(Locale.ROOT))
-                .toList();
 
         private final String label;
 
@@ -39,7 +31,7 @@ public record Turn(int number, Instant dueAt, Outcome outcome, int health) {
         }
 
         /** What led from one state to the next. */
-        static Outcome of(Superhero before, Superhero after) {
+        public static Outcome of(Superhero before, Superhero after) {
             if (after.rests() > before.rests()) {
                 return RESTED;
             }

@@ -1,4 +1,4 @@
-/** Superheroes: their state, the rules by which they fight and rest, and their names. */
+/** Superheroes in plain Java: their state, and the rules by which they fight and rest. */
 @NullMarked
 package dev.dispatch.center.superhero;
 

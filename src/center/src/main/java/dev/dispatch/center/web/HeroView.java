@@ -52,7 +52,7 @@ public record HeroView(
             given.put("page", String.valueOf(PageRequest.number(parameters, "number", 1) - 1));
         }
         return new HeroView(
-                PageRequest.of(given, Superhero.TYPE.sortKeys(), "Superheroes"),
+                PageRequest.of(given, Superhero.SORT_KEYS, "Superheroes"),
                 EventTypes.parse(parameters.getOrDefault("events", "")));
     }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.history.GeneratedHistory;
 import dev.dispatch.center.history.History;
+import dev.dispatch.center.registry.HeroEnlistment;
 import dev.dispatch.center.registry.HeroRegistry;
-import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Slow;

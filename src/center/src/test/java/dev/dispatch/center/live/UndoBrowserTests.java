@@ -2,8 +2,8 @@ package dev.dispatch.center.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.center.registry.HeroEnlistment;
 import dev.dispatch.center.registry.PlannedTerminations;
-import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSelection;

@@ -3,7 +3,7 @@ package dev.dispatch.center.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.center.superhero.HeroEnlistment;
+import dev.dispatch.center.registry.HeroEnlistment;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Browser;

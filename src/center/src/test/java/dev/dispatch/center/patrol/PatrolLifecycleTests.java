@@ -158,13 +158,12 @@ class PatrolLifecycleTests extends SharedClusterTest {
     void failureToProcessTheAnswerToABeatIsCounted() {
         enlistAtGotham();
         double before = gotham.failures("beat");
-        PatrolLoop loop =
-                new Loop(event -> {}, new PatrolMetrics(new SimpleMeterRegistry(), gotham.bean(TurnRules.class)) {
-                    @Override
-                    synchronized void count(TurnReport report) {
-                        throw new LinkageError("planted");
-                    }
-                });
+        PatrolLoop loop = new Loop(event -> {}, new PatrolMetrics(new SimpleMeterRegistry()) {
+            @Override
+            synchronized void count(TurnReport report) {
+                throw new LinkageError("planted");
+            }
+        });
 
         loop.beat();
         await().until(loop::isAnswered);

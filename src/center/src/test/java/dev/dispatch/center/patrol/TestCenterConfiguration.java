@@ -25,8 +25,7 @@ import org.springframework.context.annotation.ComponentScan.Filter;
             "dev.dispatch.center.store",
             "dev.dispatch.center.patrol",
             "dev.dispatch.center.feed",
-            "dev.dispatch.center.history",
-            "dev.dispatch.center.superhero"
+            "dev.dispatch.center.history"
         },
         excludeFilters = @Filter(TestConfiguration.class))
 class TestCenterConfiguration {

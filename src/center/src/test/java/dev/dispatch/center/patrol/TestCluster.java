@@ -12,7 +12,6 @@ import com.hazelcast.test.Accessors;
 import com.hazelcast.test.SplitBrainTestSupport;
 import dev.dispatch.center.feed.EventFeed;
 import dev.dispatch.center.replay.HeroRoster;
-import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.grid.registry.Rosters;
 import java.time.Duration;
 import java.time.Instant;
@@ -282,7 +281,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         centers.get(0)
                 .bean(Rosters.class)
                 .all()
-                .forEach(key -> member.getMap("rosters").set(key, new HeroRoster(Superhero.TYPE)));
+                .forEach(key -> member.getMap("rosters").set(key, new HeroRoster()));
         centers.forEach(center -> Accessors.getNodeEngineImpl(center.hazelcast())
                 .<RingbufferService>getService(RingbufferService.SERVICE_NAME)
                 .reset());

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dispatch.center.patrol.SharedClusterTest;
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.registry.HeroCommand.Enlist;
-import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.grid.registry.HeapCapacity;
 import dev.dispatch.grid.registry.LocatedWorker;

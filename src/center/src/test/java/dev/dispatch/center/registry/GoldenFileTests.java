@@ -18,7 +18,6 @@ import dev.dispatch.center.patrol.TestCluster;
 import dev.dispatch.center.registry.HeroCommand.Beat;
 import dev.dispatch.center.registry.HeroCommand.TakeTurns;
 import dev.dispatch.center.replay.HeroRoster;
-import dev.dispatch.center.replay.Kind;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.grid.cluster.Instance;
@@ -77,7 +76,7 @@ class GoldenFileTests extends SharedClusterTest {
             Duration.ofMillis(10));
 
     private static final Map<Class<?>, Class<?>> IMPLEMENTATIONS =
-            Map.of(RosterCommand.class, TakeTurns.class, Kind.class, TurnRules.class, Record.class, Superhero.class);
+            Map.of(RosterCommand.class, TakeTurns.class, Record.class, Superhero.class);
 
     private InternalSerializationService serialization;
 
@@ -215,9 +214,8 @@ class GoldenFileTests extends SharedClusterTest {
             return name;
         }
         if (Roster.class.isAssignableFrom(raw)) {
-            return HeroRoster.of(
-                    Superhero.TYPE, (RosterSnapshot) sample(RosterSnapshot.class, name), (HeroRoster.Extras)
-                            sample(HeroRoster.Extras.class, name));
+            return HeroRoster.of((RosterSnapshot) sample(RosterSnapshot.class, name), (HeroRoster.Extras)
+                    sample(HeroRoster.Extras.class, name));
         }
         if (type instanceof ParameterizedType collection) {
             Object element = sample(collection.getActualTypeArguments()[0], name);

@@ -9,7 +9,6 @@ import com.hazelcast.map.LocalMapStats;
 import dev.dispatch.center.patrol.SharedClusterTest;
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.replay.HeroRoster;
-import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.grid.registry.RosterCommand.MergeRoster;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.Roster;
@@ -106,7 +105,7 @@ class TerminationTests extends SharedClusterTest {
         Rosters rosters = gotham.bean(Rosters.class);
         int key = rosters.key("Batman");
         Roster otherSide = Objects.requireNonNull(rosters.copy(key));
-        gotham.hazelcast().getMap(RegistryConfiguration.ROSTERS).set(key, new HeroRoster(Superhero.TYPE));
+        gotham.hazelcast().getMap(RegistryConfiguration.ROSTERS).set(key, new HeroRoster());
         assertThat(gotham.registry().terminate(plan.id(), plan.selection())).isEqualTo(1);
         rosters.submit(key, new MergeRoster(otherSide)).toCompletableFuture().join();
         assertThat(gotham.everybody()).containsOnlyKeys("Batman");

@@ -33,7 +33,7 @@ class WorkerPagerTests extends SharedClusterTest {
         WorkerPager pager = new WorkerPager(
                 gotham.bean(Rosters.class),
                 gotham.bean(HeroRosterClient.class),
-                Superhero.TYPE.sortKeys(),
+                Superhero.SORT_KEYS,
                 new Semaphore(HEROES));
         gotham.heroes().enlist(HEROES);
         for (int turn = 0; turn < 3; turn++) {
@@ -44,7 +44,7 @@ class WorkerPagerTests extends SharedClusterTest {
                 gotham.registry().page("", WorkerOrder.NAME, false, 0, HEROES).content();
         assertThat(all).hasSize(HEROES);
 
-        for (String field : WorkerOrder.fields(Superhero.TYPE.sortKeys())) {
+        for (String field : WorkerOrder.fields(Superhero.SORT_KEYS)) {
             WorkerOrder order = new WorkerOrder(field);
             List<LocatedWorker> sorted = all.stream().sorted(fullOrder(order)).toList();
             for (int page : new int[] {0, 7, 90, 130, 159, 160}) {
@@ -67,10 +67,7 @@ class WorkerPagerTests extends SharedClusterTest {
     @Test
     void deepPagesAreRefusedWhileOthersAreSearched() {
         WorkerPager pager = new WorkerPager(
-                gotham.bean(Rosters.class),
-                gotham.bean(HeroRosterClient.class),
-                Superhero.TYPE.sortKeys(),
-                new Semaphore(0));
+                gotham.bean(Rosters.class), gotham.bean(HeroRosterClient.class), Superhero.SORT_KEYS, new Semaphore(0));
         WorkerQuery query = new WorkerQuery("", WorkerOrder.NAME, false, null);
 
         assertThat(pager.page(query, 19, SIZE).totalElements()).isZero();
@@ -96,7 +93,7 @@ class WorkerPagerTests extends SharedClusterTest {
 
     private static Comparator<LocatedWorker> fullOrder(WorkerOrder order) {
         Comparator<LocatedWorker> ofHeroes =
-                Comparator.comparing(LocatedWorker::worker, order.comparator(Superhero.TYPE.sortKeys()));
+                Comparator.comparing(LocatedWorker::worker, order.comparator(Superhero.SORT_KEYS));
         return order.equals(WorkerOrder.CENTER)
                 ? Comparator.comparing(LocatedWorker::instance).thenComparing(ofHeroes)
                 : ofHeroes;

@@ -8,7 +8,6 @@ import static dev.dispatch.center.replay.TestRosters.hero;
 import static dev.dispatch.center.replay.TestRosters.terminate;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSelection;
 import java.util.UUID;
@@ -17,14 +16,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RosterMergeTests {
-    private final HeroRoster majority = new HeroRoster(Superhero.TYPE);
-    private HeroRoster minority = new HeroRoster(Superhero.TYPE);
+    private final HeroRoster majority = new HeroRoster();
+    private HeroRoster minority = new HeroRoster();
 
     @BeforeEach
     void split() {
         enlist(majority, 0, "Batman", "Robin");
         beat(majority, GOTHAM, 0);
-        minority = HeroRoster.of(Superhero.TYPE, majority.snapshot(), majority.extras());
+        minority = HeroRoster.of(majority.snapshot(), majority.extras());
     }
 
     @Test
@@ -58,7 +57,7 @@ class RosterMergeTests {
     void allOfManyTerminatedHeroesStayGone() {
         String[] names = IntStream.range(0, 19_000).mapToObj(i -> "Hero " + i).toArray(String[]::new);
         enlist(majority, 1, names);
-        minority = HeroRoster.of(Superhero.TYPE, majority.snapshot(), majority.extras());
+        minority = HeroRoster.of(majority.snapshot(), majority.extras());
         majority.terminate(UUID.randomUUID(), WorkerSelection.matching(""), 2);
 
         assertThat(merged().size()).isZero();
@@ -68,7 +67,7 @@ class RosterMergeTests {
     void allOfManyFallenHeroesStayGone() {
         String[] names = IntStream.range(0, 4_000).mapToObj(i -> "Hero " + i).toArray(String[]::new);
         enlist(majority, 1, names);
-        minority = HeroRoster.of(Superhero.TYPE, majority.snapshot(), majority.extras());
+        minority = HeroRoster.of(majority.snapshot(), majority.extras());
         for (long now = 4_001; now <= 24 * 4_001; now += 4_001) {
             beat(majority, GOTHAM, now);
         }

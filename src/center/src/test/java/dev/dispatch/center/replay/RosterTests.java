@@ -10,7 +10,6 @@ import static dev.dispatch.center.replay.TestRosters.hero;
 import static dev.dispatch.center.replay.TestRosters.terminate;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.grid.roster.MembershipView;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.Roster;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.test.util.ReflectionTestUtils;
 
 class RosterTests {
-    private final HeroRoster roster = new HeroRoster(Superhero.TYPE);
+    private final HeroRoster roster = new HeroRoster();
 
     @Test
     void newHeroTakesFirstTurnOneIntervalAfterEnlisting() {
@@ -116,8 +115,7 @@ class RosterTests {
         assertThat(roster.nextDueAt()).isEqualTo(122_001);
         assertThat(beat(roster, GOTHAM, 122_001).nextTurnAt()).isEqualTo(3_602_001);
         assertThat(roster.snapshot().answers()).isEmpty();
-        assertThat(HeroRoster.of(Superhero.TYPE, roster.snapshot(), roster.extras())
-                        .nextDueAt())
+        assertThat(HeroRoster.of(roster.snapshot(), roster.extras()).nextDueAt())
                 .isEqualTo(3_602_001);
         assertThat(beat(roster, GOTHAM, 3_602_001).nextTurnAt()).isEqualTo(Roster.NEVER);
         assertThat(roster.snapshot().terminated().names()).isEmpty();

@@ -25,7 +25,7 @@ class UnsavedChangesTests {
     private static final int ALL = Integer.MAX_VALUE;
     private static final TurnRules IMMORTAL = new TurnRules(Duration.ofSeconds(4), 0.25, 0.5, 0, 40);
 
-    private final HeroRoster roster = HeroRoster.stored(Superhero.TYPE, 1_000);
+    private final HeroRoster roster = HeroRoster.stored(1_000);
 
     @Test
     void changesAreListedInOrderUntilTheyAreSaved() {
@@ -52,7 +52,7 @@ class UnsavedChangesTests {
 
     @Test
     void changesOfRosterWithoutStoreAreNotListed() {
-        HeroRoster memory = new HeroRoster(Superhero.TYPE);
+        HeroRoster memory = new HeroRoster();
         enlist(memory, 0, "Batman");
 
         assertThat(memory.unsaved(ALL)).isEqualTo(new UnsavedChanges(0, 0, 0, false, false, List.of()));
@@ -93,7 +93,7 @@ class UnsavedChangesTests {
             enlist(roster, i, "Batman");
             terminate(roster, i, "Batman");
         }
-        HeroRoster copy = HeroRoster.of(Superhero.TYPE, roster.snapshot(), roster.extras());
+        HeroRoster copy = HeroRoster.of(roster.snapshot(), roster.extras());
 
         assertThat(copy.living()).extracting(WorkerSnapshot::name).contains("Robin");
         assertThat(roster.isSaved(0)).isFalse();
@@ -110,7 +110,7 @@ class UnsavedChangesTests {
         enlist(roster, 0, "Batman", "Robin");
         terminate(roster, 5, "Robin");
 
-        HeroRoster moved = HeroRoster.of(Superhero.TYPE, roster.snapshot(), roster.extras());
+        HeroRoster moved = HeroRoster.of(roster.snapshot(), roster.extras());
 
         assertThat(moved.unsaved(ALL)).isEqualTo(roster.unsaved(ALL));
         assertThat(moved.position()).isEqualTo(roster.position());
@@ -119,7 +119,7 @@ class UnsavedChangesTests {
     @Test
     void mergedRosterHasTheUnsavedChangesOfBothSides() {
         enlist(roster, 0, "Batman");
-        HeroRoster other = HeroRoster.of(Superhero.TYPE, roster.snapshot(), roster.extras());
+        HeroRoster other = HeroRoster.of(roster.snapshot(), roster.extras());
         beat(roster, GOTHAM, 0);
         beat(other, METROPOLIS, 0);
         roster.markSaved(GOTHAM.id(), roster.position(), false);
@@ -145,8 +145,8 @@ class UnsavedChangesTests {
     void mergedRosterIsSavedAsAWhole() {
         enlist(roster, 0, "Batman");
         beat(roster, GOTHAM, 0);
-        HeroRoster merged = Roster.merge(roster, HeroRoster.of(Superhero.TYPE, roster.snapshot(), roster.extras()));
-        HeroRoster other = HeroRoster.of(Superhero.TYPE, merged.snapshot(), merged.extras());
+        HeroRoster merged = Roster.merge(roster, HeroRoster.of(roster.snapshot(), roster.extras()));
+        HeroRoster other = HeroRoster.of(merged.snapshot(), merged.extras());
         merged.markSaved(GOTHAM.id(), merged.position(), true);
         other.markSaved(GOTHAM.id(), other.position(), true);
         enlist(other, 1, "Catwoman");
@@ -170,7 +170,7 @@ class UnsavedChangesTests {
         }
         beat(roster, GOTHAM, stop);
 
-        HeroRoster restored = HeroRoster.stored(Superhero.TYPE, 2_000_000);
+        HeroRoster restored = HeroRoster.stored(2_000_000);
         saved.forEach(restored::restore);
         restored.replay(stop, 0, RULES);
 
@@ -188,7 +188,7 @@ class UnsavedChangesTests {
     void outageMovesDeadlinesOnly() {
         enlist(roster, 0, "Batman");
         WorkerSnapshot saved = roster.unsaved(ALL).workers().get(0);
-        HeroRoster restored = HeroRoster.stored(Superhero.TYPE, 0);
+        HeroRoster restored = HeroRoster.stored(0);
         restored.restore(saved);
 
         restored.replay(9_000, 60_000, IMMORTAL);
@@ -202,7 +202,7 @@ class UnsavedChangesTests {
 
     @Test
     void endedHeroKeepsItsNameFreeAndItsTombstone() {
-        HeroRoster restored = HeroRoster.stored(Superhero.TYPE, 0);
+        HeroRoster restored = HeroRoster.stored(0);
         restored.restore(new WorkerSnapshot("Batman", RULES.initial(), 500, 6, 24_500, 24_500, Tombstone.Cause.FALLEN));
 
         assertThat(restored.find("Batman")).isNull();

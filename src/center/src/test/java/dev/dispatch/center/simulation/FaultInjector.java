@@ -5,7 +5,6 @@ import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.simulation.Operation.Beat;
 import dev.dispatch.center.simulation.Operation.Merge;
-import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.RosterSnapshot;
 import dev.dispatch.grid.roster.RosterSnapshot.TombstoneColumns;
@@ -72,7 +71,6 @@ final class FaultInjector {
     private static void rebuild(Replica replica, int epoch, TombstoneColumns fallen, Predicate<WorkerSnapshot> isKept) {
         RosterSnapshot state = replica.snapshot();
         HeroRoster other = HeroRoster.of(
-                Superhero.TYPE,
                 new RosterSnapshot(
                         new String[0],
                         new int[0],

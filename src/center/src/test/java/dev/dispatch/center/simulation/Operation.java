@@ -5,7 +5,6 @@ import com.hazelcast.spi.merge.MergingValue;
 import dev.dispatch.center.registry.HeroCommand;
 import dev.dispatch.center.registry.PlannedTermination;
 import dev.dispatch.center.replay.HeroRoster;
-import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.registry.protocol.RegistryMergePolicy;
 import java.util.List;
@@ -117,7 +116,7 @@ interface Operation {
     record Load(HeroRoster loaded) implements Operation {
         @Override
         public Boolean run(Replica replica) {
-            return new RosterCommand.LoadRoster(HeroRoster.of(Superhero.TYPE, loaded.snapshot(), loaded.extras()))
+            return new RosterCommand.LoadRoster(HeroRoster.of(loaded.snapshot(), loaded.extras()))
                     .process(replica.rosterEntry());
         }
     }

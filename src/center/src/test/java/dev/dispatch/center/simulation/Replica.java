@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One center's copy of one partition: a roster, planned terminations, and the version as Hazelcast counts it. */
 final class Replica {
-    private static final RosterSnapshot EMPTY = new HeroRoster(Superhero.TYPE).snapshot();
+    private static final RosterSnapshot EMPTY = new HeroRoster().snapshot();
 
     final int partition;
     final Map<UUID, PlannedTermination> plans = new TreeMap<>();
@@ -43,14 +43,14 @@ final class Replica {
     Replica copy() {
         Replica copy = new Replica(partition);
         copy.plans.putAll(plans);
-        copy.roster = roster == null ? null : HeroRoster.of(Superhero.TYPE, roster.snapshot(), roster.extras());
+        copy.roster = roster == null ? null : HeroRoster.of(roster.snapshot(), roster.extras());
         copy.version = version;
         copy.complete = true;
         return copy;
     }
 
     HeroRoster roster() {
-        return Objects.requireNonNullElseGet(roster, () -> new HeroRoster(Superhero.TYPE));
+        return Objects.requireNonNullElseGet(roster, () -> new HeroRoster());
     }
 
     /** The roster before the next change. Not to be modified. */
@@ -62,7 +62,7 @@ final class Replica {
     }
 
     HeroRoster.Extras extras() {
-        return (roster == null ? new HeroRoster(Superhero.TYPE) : roster).extras();
+        return (roster == null ? new HeroRoster() : roster).extras();
     }
 
     void changed() {
@@ -114,7 +114,7 @@ final class Replica {
 
     /** The same without what is not saved yet. */
     static long digest(RosterSnapshot roster, HeroRoster.Extras extras) {
-        int width = Superhero.TYPE.width();
+        int width = Superhero.WIDTH;
         long heroes = digest(
                 roster.names().length,
                 i -> Objects.hash(

@@ -164,7 +164,7 @@ class BackupScriptTests {
     }
 
     private static HeroDatabase heroes(ConnectionPool pool) {
-        return new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch", RULES);
+        return new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch");
     }
 
     private static Answer dump(String url, String... arguments) {

@@ -1,6 +1,5 @@
 package dev.dispatch.center.store;
 
-import static dev.dispatch.center.replay.TestRosters.RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -151,7 +150,7 @@ class ColdStartTests {
 
         Path other = Path.of(file + ".other");
         try (ConnectionPool connections = ConnectionPool.sqlite(other)) {
-            new HeroDatabase(connections, Dialect.SQLITE, other.toString(), "other", RULES).migrate();
+            new HeroDatabase(connections, Dialect.SQLITE, other.toString(), "other").migrate();
         }
         replaceFileBy(other);
         assertThat(cluster.centers())

@@ -67,7 +67,7 @@ class HeroDatabaseTests {
 
     HeroDatabaseTests(String name) {
         dialect = name.equals("SQLITE") ? Dialect.SQLITE : Dialect.POSTGRESQL;
-        database = new HeroDatabase(new SimpleDriverDataSource(), dialect, "", "", RULES);
+        database = new HeroDatabase(new SimpleDriverDataSource(), dialect, "", "");
     }
 
     @BeforeEach
@@ -103,7 +103,7 @@ class HeroDatabaseTests {
                 ? ConnectionPool.sqlite(Path.of(url))
                 : ConnectionPool.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
         pools.add(pool);
-        return new HeroDatabase(pool, dialect, "the store", cluster, RULES);
+        return new HeroDatabase(pool, dialect, "the store", cluster);
     }
 
     private Run open(HeroDatabase center, long now) {

@@ -50,7 +50,7 @@ class PostgresqlTests {
     }
 
     private static HeroDatabase migrated(ConnectionPool pool) {
-        HeroDatabase database = new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch", RULES);
+        HeroDatabase database = new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch");
         database.migrate();
         return database;
     }
@@ -134,7 +134,7 @@ class PostgresqlTests {
         String url = server.pool(server.createDatabase());
         ExecutorService threads = Executors.newFixedThreadPool(4);
         try (ConnectionPool pool = connect(url)) {
-            HeroDatabase database = new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch", RULES);
+            HeroDatabase database = new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch");
             await().ignoreExceptions().untilAsserted(database::migrate);
             Callable<Boolean> saveAndFind = () ->
                     save(database).isEmpty() && database.find(0, MIA.name()).isPresent();

@@ -60,7 +60,7 @@ class RefusedFileTests {
     }
 
     private static HeroDatabase database(ConnectionPool pool, Path file) {
-        return new HeroDatabase(pool, Dialect.SQLITE, file.toString(), "dispatch", RULES);
+        return new HeroDatabase(pool, Dialect.SQLITE, file.toString(), "dispatch");
     }
 
     /** As a center starts just after the last one has stopped. */

@@ -42,13 +42,13 @@ class ReleasedStoreTests {
     Path folder = Path.of("");
 
     private ConnectionPool pool = ConnectionPool.postgresql("jdbc:postgresql:unused", null, null);
-    private HeroDatabase database = new HeroDatabase(pool, Dialect.SQLITE, "", "", RULES);
+    private HeroDatabase database = new HeroDatabase(pool, Dialect.SQLITE, "", "");
 
     @BeforeEach
     void open() throws IOException {
         Path file = Files.copy(RELEASED.resolve("heroes.sqlite.db"), folder.resolve("heroes.db"));
         pool = ConnectionPool.sqlite(file);
-        database = new HeroDatabase(pool, Dialect.SQLITE, file.toString(), "dispatch", RULES);
+        database = new HeroDatabase(pool, Dialect.SQLITE, file.toString(), "dispatch");
         database.migrate();
         database.runs().open(System::currentTimeMillis, RULES, PARTITIONS, true, false);
     }
@@ -95,7 +95,7 @@ class ReleasedStoreTests {
     @Test
     void flywayAcceptsANewStore() {
         try (ConnectionPool created = ConnectionPool.sqlite(folder.resolve("new.db"))) {
-            new HeroDatabase(created, Dialect.SQLITE, "new", "dispatch", RULES).migrate();
+            new HeroDatabase(created, Dialect.SQLITE, "new", "dispatch").migrate();
 
             assertThat(Flyway.configure()
                             .dataSource(created)

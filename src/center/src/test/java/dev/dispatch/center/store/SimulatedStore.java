@@ -1,7 +1,5 @@
 package dev.dispatch.center.store;
 
-import static dev.dispatch.center.replay.TestRosters.RULES;
-
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.registry.SimulatedRegistry;
 import dev.dispatch.center.replay.HeroRoster;
@@ -43,7 +41,7 @@ public final class SimulatedStore {
 
     private final DataSource source = new SingleConnectionDataSource("jdbc:sqlite::memory:", true);
     private final JdbcTemplate jdbc = new JdbcTemplate(source);
-    private final HeroDatabase database = new HeroDatabase(source, Dialect.SQLITE, "memory", "dispatch", RULES);
+    private final HeroDatabase database = new HeroDatabase(source, Dialect.SQLITE, "memory", "dispatch");
 
     /** What is between a center and the database. It may wait, and throw exceptions. */
     public interface Connection {
@@ -77,7 +75,7 @@ public final class SimulatedStore {
                     return connection.write(() -> super.write(statements), saved);
                 }
             };
-            HeroDatabase own = new HeroDatabase(remote, "dispatch", rules) {
+            HeroDatabase own = new HeroDatabase(remote, "dispatch") {
                 @Override
                 Map<Row, String> save(int number, Map<RosterId, List<WorkerSnapshot>> heroes) {
                     saved = new TreeMap<>();

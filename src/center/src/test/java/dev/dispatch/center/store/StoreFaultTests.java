@@ -1,6 +1,5 @@
 package dev.dispatch.center.store;
 
-import static dev.dispatch.center.replay.TestRosters.RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -56,8 +55,7 @@ class StoreFaultTests {
                         ConnectionPool.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD),
                         Dialect.POSTGRESQL,
                         url,
-                        "other",
-                        RULES)
+                        "other")
                 .migrate();
         server.stop();
         TestCenter gotham = cluster.start("Gotham");

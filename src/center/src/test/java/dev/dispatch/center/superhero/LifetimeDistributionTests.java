@@ -25,7 +25,7 @@ class LifetimeDistributionTests {
 
     @BeforeAll
     static void runUntilAllHaveFallen() {
-        HeroRoster roster = new HeroRoster(Superhero.TYPE);
+        HeroRoster roster = new HeroRoster();
         roster.enlist(
                 new UUID(0, 0),
                 IntStream.range(0, HEROES).mapToObj(i -> "Hero " + i).toList(),

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 class TurnTests {
     private static final TurnRules OTHER_RULES = new TurnRules(Duration.ofSeconds(4), 0.9, 0.1, 3, 3);
 
-    private final HeroRoster roster = new HeroRoster(Superhero.TYPE);
+    private final HeroRoster roster = new HeroRoster();
 
     @Test
     void replayEqualsTurnsTakenAtDifferentCenters() {
@@ -112,7 +112,7 @@ class TurnTests {
         assertThat(turns.get(0).health()).isNotPositive();
         assertThat(turns.get(0).dueAt().toEpochMilli()).isEqualTo(now);
         assertThat(turns.subList(1, turns.size())).isEqualTo(Turn.last(last, RULES, 1_000));
-        assertThat(HeroRoster.of(Superhero.TYPE, roster.snapshot(), roster.extras())
+        assertThat(HeroRoster.of(roster.snapshot(), roster.extras())
                         .lookUp("Batman")
                         .tombstone())
                 .isEqualTo(tombstone);

@@ -94,7 +94,7 @@ class OpenApiConfiguration {
                             addProblem(operation, "401");
                         }
                     }));
-            String fields = String.join("|", WorkerOrder.fields(Superhero.TYPE.sortKeys()));
+            String fields = String.join("|", WorkerOrder.fields(Superhero.SORT_KEYS));
             Objects.requireNonNull(api.getPaths().get("/api/heroes")).getGet().getParameters().stream()
                     .filter(parameter -> parameter.getName().equals("sort"))
                     .forEach(sort -> sort.getSchema().pattern("^(" + fields + ")(,(asc|desc))?$"));

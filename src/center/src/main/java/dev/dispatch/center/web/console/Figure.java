@@ -12,7 +12,7 @@ public record Figure(String field, String title, ToLongFunction<Superhero> numbe
     private static final Map<String, String> TITLES = Map.of("fightsWon", "Wins", "fightsLost", "Losses");
     private static final Set<String> WITH_MARKUP = Set.of("health", "activity", "winRate");
 
-    static final List<Figure> ALL = Superhero.TYPE.sortKeys().numbers().entrySet().stream()
+    static final List<Figure> ALL = Superhero.SORT_KEYS.numbers().entrySet().stream()
             .filter(number -> !WITH_MARKUP.contains(number.getKey()))
             .map(number -> new Figure(number.getKey(), title(number.getKey()), number.getValue()))
             .toList();

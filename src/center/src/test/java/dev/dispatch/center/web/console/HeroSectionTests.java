@@ -2,8 +2,8 @@ package dev.dispatch.center.web.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.center.registry.HeroEnlistment;
 import dev.dispatch.center.registry.PlannedTerminations;
-import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.superhero.Turn;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.grid.registry.LocatedWorker;

@@ -1,4 +1,4 @@
-package dev.dispatch.center.superhero;
+package dev.dispatch.center.registry;
 
 import java.util.List;
 import java.util.Optional;

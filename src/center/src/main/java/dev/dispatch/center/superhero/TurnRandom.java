@@ -1,9 +1,9 @@
-package dev.dispatch.center.replay;
+package dev.dispatch.center.superhero;
 
 import java.util.random.RandomGenerator;
 
 /**
- * The SplitMix64 generator (Steele, Lea, Flood 2014), reseeded for each turn from the worker and the turn's number only. A turn
+ * The SplitMix64 generator (Steele, Lea, Flood 2014), reseeded for each turn from the hero and the turn's number only. A turn
  * therefore ends the same wherever it is taken: on a backup that replays it, on a center that retakes it after a crash, and on
  * both sides of a split brain.
  *
@@ -14,7 +14,7 @@ public final class TurnRandom implements RandomGenerator {
 
     private long state;
 
-    /** The seed of a worker, for {@link #reset}. */
+    /** The seed of a hero, for {@link #reset}. */
     public static long seed(String name, long enlistedAt) {
         return mix(enlistedAt + GOLDEN_GAMMA) ^ ((long) name.hashCode() << Integer.SIZE);
     }

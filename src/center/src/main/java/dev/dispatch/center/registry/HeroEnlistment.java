@@ -1,8 +1,6 @@
-package dev.dispatch.center.superhero;
+package dev.dispatch.center.registry;
 
-import dev.dispatch.center.registry.HeroEvent;
-import dev.dispatch.center.registry.HeroRegistry;
-import dev.dispatch.center.registry.NameTakenException;
+import dev.dispatch.center.superhero.CountFormat;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.roster.WorkerName;
@@ -17,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.stereotype.Component;
 
-/** Enlists heroes with given or generated names. Everything else about them is the same for all workers; see {@link HeroRegistry}. */
+/** Enlists heroes with given or generated names. {@link HeroRegistry} does everything else with them. */
 @Component
 public class HeroEnlistment {
     /** Maximum number of heroes in a batch. */
