@@ -76,8 +76,7 @@ final class H2Dialect extends Dialect {
 
     @Override
     public void upsert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
-        List<String> types = types(table, rows, "VARCHAR_CASESENSITIVE", "BIGINT");
-        batch(pipeline.jdbc(), table.cached(this, types, () -> merge(table, types)), rows);
+        batch(pipeline.jdbc(), merge(table, types(table, rows, "VARCHAR_CASESENSITIVE", "BIGINT")), rows);
     }
 
     private static String merge(Upsert table, List<String> types) {

@@ -146,7 +146,7 @@ public class MysqlDialect extends Dialect {
 
     @Override
     public void upsert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
-        insert(pipeline, table, rows, table.cached(this, List.of(), () -> onDuplicateKey(table.assignments())));
+        insert(pipeline, table, rows, onDuplicateKey(table.assignments()));
     }
 
     @Override

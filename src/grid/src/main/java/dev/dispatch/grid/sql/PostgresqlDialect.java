@@ -123,8 +123,7 @@ public final class PostgresqlDialect extends Dialect {
     @Override
     public void upsert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
         List<String> types = types(table, rows, "text", "int8");
-        String sql = table.cached(this, types, () -> table.onConflict(selectArrays(types)));
-        pipeline.add(sql, arrays(types, rows), count -> {});
+        pipeline.add(table.onConflict(selectArrays(types)), arrays(types, rows), count -> {});
     }
 
     @Override

@@ -84,10 +84,7 @@ final class SqliteDialect extends Dialect {
 
     @Override
     public void upsert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
-        batch(
-                pipeline.jdbc(),
-                table.cached(this, List.of(), () -> table.onConflict("VALUES (" + table.parameters() + ")")),
-                rows);
+        batch(pipeline.jdbc(), table.onConflict("VALUES (" + table.parameters() + ")"), rows);
     }
 
     @Override

@@ -1,14 +1,11 @@
 package dev.dispatch.grid.sql;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A statement that inserts or replaces rows. Thread-safe. */
+/** A statement that inserts or replaces rows. Immutable. */
 public final class Upsert {
     private final String table;
     private final String columns;
@@ -16,7 +13,6 @@ public final class Upsert {
     private final int keys;
     private final String where;
     private final Set<String> kept;
-    private final Map<List<?>, String> statements = new ConcurrentHashMap<>();
 
     /** Always replaces a row. */
     public Upsert(String table, String columns, int keys) {
@@ -93,11 +89,6 @@ public final class Upsert {
     /** A parameter for each column. */
     String parameters() {
         return "?" + ",?".repeat(names.size() - 1);
-    }
-
-    /** Builds the SQL of a dialect once for each combination of parameter types. */
-    String cached(Dialect dialect, List<String> types, Supplier<String> sql) {
-        return statements.computeIfAbsent(List.of(dialect, types), key -> sql.get());
     }
 
     static String join(List<String> words, String format, String separator) {
