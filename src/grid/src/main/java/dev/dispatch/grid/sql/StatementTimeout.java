@@ -1,15 +1,13 @@
 package dev.dispatch.grid.sql;
 
+import dev.dispatch.grid.time.Alarm;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,10 +23,7 @@ final class StatementTimeout {
     private static final int LEAD_MILLIS = 1_000;
 
     /** One periodic check serves all statements. A timer for each would wake a thread for each. */
-    private static final Executor NEXT_CHECK =
-            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
-
-    private static final AtomicBoolean IS_CHECK_PLANNED = new AtomicBoolean();
+    private static final Alarm NEXT_CHECK = new Alarm(100, StatementTimeout::cancelLate);
 
     /** The statements that are running. A statement has timed out if the periodic check removes it before its own thread does. */
     private static final Map<StatementTimeout, Running> RUNNING = new ConcurrentHashMap<>();
@@ -61,7 +56,7 @@ final class StatementTimeout {
             return execution.run();
         }
         RUNNING.put(this, new Running(statement, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis)));
-        planCheck();
+        NEXT_CHECK.set();
         try {
             Object result = execution.run();
             if (RUNNING.remove(this) != null) {
@@ -82,16 +77,9 @@ final class StatementTimeout {
                 "57014");
     }
 
-    private static void planCheck() {
-        if (!RUNNING.isEmpty() && IS_CHECK_PLANNED.compareAndSet(false, true)) {
-            NEXT_CHECK.execute(StatementTimeout::cancelLate);
-        }
-    }
-
     private static void cancelLate() {
-        IS_CHECK_PLANNED.set(false);
-        planCheck();
         RUNNING.forEach((timeout, running) -> {
+            NEXT_CHECK.set(); // the checks end when no statement runs
             if (System.nanoTime() - running.deadlineNanos() >= 0 && RUNNING.remove(timeout, running)) {
                 Thread thread = new Thread(() -> timeout.cancel(running.statement()), "worker-store-cancel");
                 thread.setDaemon(true);

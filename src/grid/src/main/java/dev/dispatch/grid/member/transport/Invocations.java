@@ -1,5 +1,6 @@
 package dev.dispatch.grid.member.transport;
 
+import dev.dispatch.grid.time.Alarm;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,4 +1,4 @@
-package dev.dispatch.grid.member.transport;
+package dev.dispatch.grid.time;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -6,18 +6,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Runs a task some time after it is set, however often it is set meanwhile. It uses the timer of the JVM, which outlives a member. Thread-safe. */
-final class Alarm {
+public final class Alarm {
     private final Executor timer;
     private final Runnable task;
     private final AtomicBoolean isSet = new AtomicBoolean();
 
     /** The task must not block. */
-    Alarm(long delayMillis, Runnable task) {
+    public Alarm(long delayMillis, Runnable task) {
         this.timer = CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, Runnable::run);
         this.task = task;
     }
 
-    void set() {
+    public void set() {
         if (!isSet.getAndSet(true)) {
             try {
                 timer.execute(this::ring);
