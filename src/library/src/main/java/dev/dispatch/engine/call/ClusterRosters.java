@@ -2,10 +2,10 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.HeapBudget;
 import dev.dispatch.engine.cluster.HeapLimit;
+import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.turn.CurrentTurn;
-import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.grid.registry.RosterCommand;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The rosters of a kind in the cluster. Refuses calls before this instance has joined, and after it has begun to leave. Thread-safe. */
 final class ClusterRosters implements RosterAccess, ReplySource {
-    private record Connection(RosterAccess client, ReplySource replies, HeapBudget heap, Gate gate) {}
+    private record Connection(KindRosterClient client, ReplySource replies, HeapBudget heap) {}
 
     /** Each change holds the read lock. */
     private final ReadWriteLock changes = new ReentrantReadWriteLock();
@@ -32,8 +32,8 @@ final class ClusterRosters implements RosterAccess, ReplySource {
     private volatile @Nullable String refusal;
 
     /** Accepts calls from now on. */
-    void open(RosterAccess client, ReplySource replies, HeapBudget heap, Gate gate) {
-        connection = new Connection(client, replies, heap, gate);
+    void open(KindRosterClient client, ReplySource replies, HeapBudget heap) {
+        connection = new Connection(client, replies, heap);
     }
 
     /** Refuses all further calls, with this message. */
@@ -97,9 +97,9 @@ final class ClusterRosters implements RosterAccess, ReplySource {
     public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
         changes.readLock().lock();
         try {
-            Connection opened = connection();
-            opened.gate().requireNotSuspended();
-            return opened.client().sum(commands);
+            KindRosterClient client = connection().client();
+            client.gate().requireNotSuspended();
+            return client.sum(commands);
         } finally {
             changes.readLock().unlock();
         }

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.cluster.DurableCallClient;
 import dev.dispatch.engine.cluster.HeapBudget;
 import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
@@ -77,10 +78,9 @@ public final class KindClient<S> implements OutboxRelay.Kind {
         ReplySource replies =
                 new ReplyWaiter(rosters, client, shared.acknowledgments(), workers.clock, CompletableFuture::new);
         rosters.open(
-                store.map(opened -> opened.durableCalls(kind.name(), client)).orElse(client),
+                store.isPresent() ? new DurableCallClient(kind.name(), client, shared.acknowledgments()) : client,
                 (send, timeout) -> shared.callers().admit(() -> replies.await(send, timeout)),
-                shared.heap(),
-                client.gate());
+                shared.heap());
     }
 
     /** Sends the replies of a roster to their callers, and forwards its follow-ups. Must follow {@link #open}. Does not block. */

@@ -48,8 +48,7 @@ final class CallDelivery {
     private record Copy(
             long ticket, long since, long sentAt, Optional<Member> owner, CompletableFuture<Outcome> outcome) {}
 
-    private final DurableCallClient calls;
-    private final KindRosterClient client;
+    private final DurableCallClient client;
     private final int key;
     private final RosterCommand<Integer> command;
     private final long deadline;
@@ -75,9 +74,8 @@ final class CallDelivery {
 
     private volatile boolean awaitsSave;
 
-    CallDelivery(DurableCallClient calls, int key, RosterCommand<Integer> command) {
-        this.calls = calls;
-        this.client = calls.client;
+    CallDelivery(DurableCallClient client, int key, RosterCommand<Integer> command) {
+        this.client = client;
         this.key = key;
         this.command = command;
         this.deadline = client.instances().clusterTime() + CallTimes.DEADLINE.toMillis();
@@ -97,13 +95,13 @@ final class CallDelivery {
             return;
         }
         if (!mayHaveRun()) {
-            load = calls.loads.getOrDefault(key, 0L);
+            load = client.loads.getOrDefault(key, 0L);
         }
         copiesThatMayHaveRun++;
         CompletableFuture<Acknowledgment> saved = new CompletableFuture<>();
-        long ticket = calls.acknowledgments.expect(saved);
+        long ticket = client.acknowledgments.expect(saved);
         Call call = new Call(new Call.Request(
-                calls.kind,
+                client.kind,
                 command,
                 client.properties().store().acknowledge(),
                 load,
@@ -153,7 +151,7 @@ final class CallDelivery {
     boolean isAcknowledged() throws Failure {
         for (Copy copy : List.copyOf(open)) {
             if (copy.outcome().isDone() && open.remove(copy)) {
-                calls.acknowledgments.forget(copy.ticket());
+                client.acknowledgments.forget(copy.ticket());
                 retryAt = client.nanoTime().getAsLong() + RosterClient.RETRY_DELAY.toNanos();
                 try {
                     if (accept(copy, copy.outcome().join())) {
@@ -204,7 +202,7 @@ final class CallDelivery {
     }
 
     private void learnLoad(long present) throws Failure {
-        calls.loads.put(key, present);
+        client.loads.put(key, present);
         awaitsSave = false;
         if (load == 0) {
             // No roster runs a copy that names no load, so it does not matter what became of the others
@@ -237,7 +235,7 @@ final class CallDelivery {
 
     /** Gives up the copies without an outcome. */
     void close() {
-        open.forEach(copy -> calls.acknowledgments.forget(copy.ticket()));
+        open.forEach(copy -> client.acknowledgments.forget(copy.ticket()));
         open.clear();
     }
 }

@@ -3,44 +3,38 @@ package dev.dispatch.engine.cluster;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.CallTimes;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Makes the calls of an application with a store. A call returns when the backups have its change, and then the store, as far as
  * {@code dispatch.store.acknowledge} asks for that. Thread-safe.
  */
-public final class DurableCallClient implements RosterAccess {
+public final class DurableCallClient extends KindRosterClient {
 
     final String kind;
-    final KindRosterClient client;
     final Acknowledgments acknowledgments;
 
     /** Caches the id of the present load of each roster, which each call must name. An owner corrects an outdated id in its reply. */
     final Map<Integer, Long> loads = new ConcurrentHashMap<>();
 
     public DurableCallClient(String kind, KindRosterClient client, Acknowledgments acknowledgments) {
+        super(client.rosters(), client.instances(), client.properties(), client.nanoTime(), client.parkNanos());
         this.kind = kind;
-        this.client = client;
         this.acknowledgments = acknowledgments;
     }
 
     @Override
     public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
-        long start = client.nanoTime().getAsLong();
-        Permit permit = client.awaitPermit(start, Gate.REFUSED);
-        client.gate().admitChange();
+        long start = nanoTime().getAsLong();
+        Permit permit = awaitPermit(start, Gate.REFUSED);
+        gate().admitChange();
         List<CallDelivery> all = new ArrayList<>();
         commands.forEach((key, command) -> all.add(new CallDelivery(this, key, command)));
         try {
@@ -70,8 +64,8 @@ public final class DurableCallClient implements RosterAccess {
     }
 
     private void repeat(List<CallDelivery> open, long start) throws CallDelivery.Failure {
-        Permit permit = client.gate().permit();
-        boolean isLate = client.nanoTime().getAsLong() - start > CallTimes.TIMEOUT.toNanos();
+        Permit permit = gate().permit();
+        boolean isLate = nanoTime().getAsLong() - start > CallTimes.TIMEOUT.toNanos();
         if (permit.isDenied() || isLate) {
             throw new CallDelivery.Failure(permit.isGranted() ? open.get(0).waitReason() : permit.reason());
         }
@@ -79,8 +73,8 @@ public final class DurableCallClient implements RosterAccess {
             throw new CallDelivery.Failure("Interrupted");
         }
         if (permit.isGranted()) {
-            if (!client.gate().hasEnoughInstances()) {
-                throw new CallDelivery.Failure(client.gate().shortage());
+            if (!gate().hasEnoughInstances()) {
+                throw new CallDelivery.Failure(gate().shortage());
             }
             open.forEach(delivery -> delivery.sendIfDue(permit));
         }
@@ -92,25 +86,5 @@ public final class DurableCallClient implements RosterAccess {
             return "this call has already run in memory and may still be saved, so " + Gate.UNKNOWN;
         }
         return all.stream().anyMatch(CallDelivery::mayHaveRun) ? Gate.UNKNOWN : Gate.REFUSED;
-    }
-
-    @Override
-    public Set<Integer> keys() {
-        return client.keys();
-    }
-
-    @Override
-    public int key(String name) {
-        return client.key(name);
-    }
-
-    @Override
-    public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
-        return client.query(keys, query);
-    }
-
-    @Override
-    public LocatedWorker locate(WorkerSnapshot worker) {
-        return client.locate(worker);
     }
 }

@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The client for the rosters of an application's kind. With a store, changes go through a {@link DurableCallClient} instead. Thread-safe. */
-public final class KindRosterClient extends RosterClient {
+public class KindRosterClient extends RosterClient {
     public KindRosterClient(
             KindRosters rosters,
             Instances instances,

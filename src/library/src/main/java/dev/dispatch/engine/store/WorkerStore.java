@@ -1,9 +1,7 @@
 package dev.dispatch.engine.store;
 
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.engine.cluster.DurableCallClient;
 import dev.dispatch.engine.cluster.HeapBudget;
-import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.KindRosters;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
@@ -16,7 +14,6 @@ import dev.dispatch.engine.store.save.CommitLoop;
 import dev.dispatch.engine.store.save.CommitStatus;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.TaskFailures;
-import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.StoreLocation;
@@ -25,7 +22,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +46,6 @@ public final class WorkerStore {
     private final StoreReader reader;
     private final KeyLookups keys;
     private final @Nullable OutboxInserter outbox;
-    private @Nullable Acknowledgments acknowledgments;
 
     WorkerStore(
             StoreConnections connections,
@@ -131,7 +126,6 @@ public final class WorkerStore {
 
     /** Lets calls reach this store; to be called before {@link #start}. */
     public void connect(HazelcastInstance member, Instances cluster, Acknowledgments acknowledgments, HeapBudget heap) {
-        this.acknowledgments = acknowledgments;
         loop.connect(cluster, acknowledgments, heap);
         member.getUserContext().put(Committer.KEY, loop);
     }
@@ -179,11 +173,6 @@ public final class WorkerStore {
 
     public CommitLoop commitLoop() {
         return loop;
-    }
-
-    /** Returns an access to the rosters of a kind whose calls wait for this store. Requires {@link #connect}. */
-    public RosterAccess durableCalls(String kind, KindRosterClient client) {
-        return new DurableCallClient(kind, client, Objects.requireNonNull(acknowledgments));
     }
 
     /** Null unless the store is the database of the application. */
