@@ -6,7 +6,6 @@ import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.state.StateCodec;
-import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.grid.roster.WorkerSnapshot;
@@ -21,18 +20,22 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import tools.jackson.databind.json.JsonMapper;
 
 /** A kind whose Worker bean only other instances have. This instance loads and saves its share of the rosters, but takes no turns. */
-final class ForeignKind implements OutboxRelay.Kind {
+final class ForeignKind extends KindClient<Object> {
     private static final int TIMEOUT_SECONDS = 2;
 
-    final KindClient<?> client;
-    private final KindRosters rosters;
+    /** The rosters of the kind, of which this instance owns a share. */
+    final KindRosters share;
 
     /** Whether an instance of the cluster still has the bean. */
     volatile boolean isDeployed;
 
     /** Starts nothing yet. */
     ForeignKind(KindDirectory.Description kind, KindRosters rosters, InstantSource clock) {
-        this.rosters = rosters;
+        super(withoutBean(kind), clock);
+        this.share = rosters;
+    }
+
+    private static WorkerKind<Object> withoutBean(KindDirectory.Description kind) {
         String prefix = SettingNames.ofKind(kind.name()).toString();
         Binder settings = new Binder(new MapConfigurationPropertySource(Map.of(
                 prefix + ".timeout",
@@ -49,32 +52,13 @@ final class ForeignKind implements OutboxRelay.Kind {
                 },
                 new StateCodec<>(json, json.constructType(Object.class)),
                 WorkerSettings.of(settings, kind.name()));
-        client = new KindClient<>(kind.isRecurring() ? withoutBean.asRecurring(Map.of(), 0) : withoutBean, clock);
-    }
-
-    KindRosters rosters() {
-        return rosters;
+        return kind.isRecurring() ? withoutBean.asRecurring(Map.of(), 0) : withoutBean;
     }
 
     /** A kind that has left this cluster may have moved to another application, which needs its rows of the outbox. */
     @Override
     public boolean isWritable() {
-        return isDeployed && client.isWritable();
-    }
-
-    @Override
-    public long clusterTime() {
-        return client.clusterTime();
-    }
-
-    @Override
-    public int maxMessages() {
-        return client.kind().settings().maxMessages();
-    }
-
-    @Override
-    public boolean reserve(long bytes) {
-        return client.reserve(bytes);
+        return isDeployed && super.isWritable();
     }
 
     /** The row waits, because only the bean knows the schedule of the new state. */
@@ -88,18 +72,17 @@ final class ForeignKind implements OutboxRelay.Kind {
      * some may still migrate here.
      */
     boolean flush() {
-
-        if (!rosters.areStored()) {
+        if (!share.areStored()) {
             return true;
         }
-        CompletableFuture.allOf(rosters.all().stream()
-                        .map(key -> rosters.submit(key, new SaveCommand.QueueDeferredChanges())
+        CompletableFuture.allOf(share.all().stream()
+                        .map(key -> share.submit(key, new SaveCommand.QueueDeferredChanges())
                                 .toCompletableFuture())
                         .toArray(CompletableFuture[]::new))
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join();
-        return rosters
-                .submit(rosters.all(), new SaveCommand.Summarize())
+        return share
+                .submit(share.all(), new SaveCommand.Summarize())
                 .toCompletableFuture()
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join()
@@ -113,8 +96,8 @@ final class ForeignKind implements OutboxRelay.Kind {
      * change their rows meanwhile.
      */
     void invalidate() {
-        if (rosters().areStored()) {
-            rosters().unloadLocal().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+        if (share.areStored()) {
+            share.unloadLocal().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
         }
     }
 }

@@ -1,12 +1,13 @@
 package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.boot.KindDirectory.Description;
-import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.ClusterMonitor;
+import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.grid.time.Loop;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -28,7 +29,7 @@ final class ForeignKinds {
     private final KindDirectory directory;
     private final ClusterMonitor watch;
     private final Function<Description, ForeignKind> starter;
-    private final StoreRegistrations stored;
+    private final Optional<WorkerStore> store;
     private final Loop loop;
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final Map<String, ForeignKind> kinds = new ConcurrentHashMap<>();
@@ -38,12 +39,12 @@ final class ForeignKinds {
             KindDirectory directory,
             ClusterMonitor watch,
             Function<Description, ForeignKind> starter,
-            StoreRegistrations stored,
+            Optional<WorkerStore> store,
             ErrorHandler failures) {
         this.directory = directory;
         this.watch = watch;
         this.starter = starter;
-        this.stored = stored;
+        this.store = store;
         this.loop = new Loop("foreign-kinds", () -> step() ? Long.MAX_VALUE : RETRY_MILLIS, RETRY_MILLIS, failures);
     }
 
@@ -61,8 +62,8 @@ final class ForeignKinds {
     }
 
     /** The kinds whose bean another instance has now. */
-    Stream<KindClient<?>> deployed() {
-        return kinds.values().stream().filter(kind -> kind.isDeployed).map(kind -> kind.client);
+    Stream<ForeignKind> deployed() {
+        return kinds.values().stream().filter(kind -> kind.isDeployed);
     }
 
     /** Returns whether nothing is left to do until the cluster changes. */
@@ -83,26 +84,27 @@ final class ForeignKinds {
 
     private void serve(Description description) {
         ForeignKind kind = kinds.computeIfAbsent(description.name(), name -> starter.apply(description));
-        stored.put(description, kind.rosters(), kind);
+        Duration keepEnded = Duration.ofMillis(description.keepEndedMillis());
+        store.ifPresent(opened -> opened.serve(description.name(), kind.share, kind, keepEnded));
         if (!kind.isDeployed) {
             log.info(
                     "Only other instances have the Worker bean {}; this one keeps its share of these workers, but takes none of their turns",
                     description.name());
-            kind.rosters().setServed(true);
+            kind.share.setServed(true);
             watch.wakeLoops();
         }
     }
 
     /** Stops serving a kind that has left the cluster. Returns false if the store still lacks changes. */
     private boolean release(ForeignKind kind) {
-        if (kind.rosters().isServed()) {
+        if (kind.share.isServed()) {
             if (!kind.flush()) {
                 return false;
             }
             log.info(
                     "No instance has the Worker bean {} any more; its workers wait",
-                    kind.client.kind().name());
-            kind.rosters().setServed(false);
+                    kind.kind().name());
+            kind.share.setServed(false);
             watch.wakeLoops();
         }
         kind.invalidate(); // after each change of the cluster, because rosters can move here

@@ -150,18 +150,19 @@ final class RunningKinds {
                 .findAny()
                 .map(any -> ClusterMonitor.start(member, any, clock, failures.of("cluster-watch")));
 
-        StoreRegistrations stored = new StoreRegistrations();
         for (KindClient<?> kind : kinds) {
             Running running = startKind(kind, gates);
             running.turns().answerCallsOnly();
             own.add(running);
-            stored.put(Description.of(kind.kind()), rosters(kind.kind().name()), kind);
+            String name = kind.kind().name();
+            store.ifPresent(opened -> opened.serve(
+                    name, rosters(name), kind, kind.kind().settings().keepEnded()));
         }
         store.ifPresent(opened -> watch.ifPresent(cluster -> cluster.subscribe(opened.commitLoop()::requestReview)));
-        store.ifPresent(stored::start);
+        store.ifPresent(WorkerStore::start);
 
         foreign = watch.map(cluster ->
-                new ForeignKinds(directory, cluster, this::startForeignKind, stored, failures.of("foreign-kinds")));
+                new ForeignKinds(directory, cluster, this::startForeignKind, store, failures.of("foreign-kinds")));
         foreign.ifPresent(ForeignKinds::start);
     }
 
@@ -188,7 +189,7 @@ final class RunningKinds {
 
     private ForeignKind startForeignKind(Description description) {
         ForeignKind kind = new ForeignKind(description, rosters(description.name()), clock);
-        var unused = startKind(kind.client, List.of()); // it takes no turns, so it needs no connection pool
+        var unused = startKind(kind, List.of()); // it takes no turns, so it needs no connection pool
         return kind;
     }
 
@@ -212,10 +213,8 @@ final class RunningKinds {
                 ROSTER_MAP_PREFIX + kind,
                 store.isPresent(),
                 "The instance where this worker belongs has not loaded it yet");
-        RosterMerges merge = new RosterMerges(rosters, List::of, failures);
-        merges.add(merge);
         if (store.isEmpty()) { // with a store, an instance drops its rosters before it rejoins
-            merge.listenTo(member);
+            merges.add(new RosterMerges(rosters, List::of, failures).listenTo(member));
         }
         return new KindRosterClient(rosters, instances, properties, System::nanoTime, LockSupport::parkNanos);
     }

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * Connects the callers at this instance to the workers of one kind, wherever those live. The callers are the application, the console and the
  * relay of the outbox. The client exists before the engine starts, so that beans can inject its {@link #workers}. Thread-safe.
  */
-public final class KindClient<S> implements OutboxRelay.Kind {
+public class KindClient<S> implements OutboxRelay.Kind {
 
     /** The parts of an instance that the clients of all kinds share. */
     public record Context(
@@ -61,6 +61,7 @@ public final class KindClient<S> implements OutboxRelay.Kind {
     private volatile @Nullable WorkerPager pager;
 
     /** Creates a client whose calls fail until {@link #open}. */
+    @SuppressWarnings("this-escape") // KindWorkers only stores the reference
     public KindClient(WorkerKind<S> kind, InstantSource clock) {
         this.kind = kind;
         this.workers = new KindWorkers<>(kind, rosters, rosters, this::checkKey, clock);
@@ -186,7 +187,7 @@ public final class KindClient<S> implements OutboxRelay.Kind {
     }
 
     @Override
-    public WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, NewWorker row) {
+    public WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row) {
         return workers.updater.commands.forOutboxRow(worker, row);
     }
 }

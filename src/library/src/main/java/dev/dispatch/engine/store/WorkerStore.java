@@ -23,6 +23,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -33,8 +34,8 @@ import org.springframework.util.ErrorHandler;
  * The store of an application. It connects the tables, the outbox and the {@link CommitLoop}, which loads and saves the rosters
  * of this instance.
  *
- * <p>The engine calls {@link #open}, {@link #connect} and {@link #start} in this order, and at the end {@link #stop} and {@link
- * #close}.
+ * <p>The engine calls {@link #open}, {@link #connect}, {@link #serve} and {@link #start} in this order, and at the end {@link #stop} and
+ * {@link #close}.
  */
 public final class WorkerStore {
 
@@ -46,6 +47,11 @@ public final class WorkerStore {
     private final StoreReader reader;
     private final KeyLookups keys;
     private final @Nullable OutboxInserter outbox;
+
+    // By kind
+    private final Map<String, KindRosters> rosters = new ConcurrentHashMap<>();
+    private final Map<String, OutboxRelay.Kind> relayed = new ConcurrentHashMap<>();
+    private final Map<String, Duration> keepEnded = new ConcurrentHashMap<>();
 
     WorkerStore(
             StoreConnections connections,
@@ -155,19 +161,28 @@ public final class WorkerStore {
         }
     }
 
-    /**
-     * Begins to load and save the workers of these kinds. Both maps may grow later.
-     *
-     * @param keepEnded how long the ended workers of each kind can be found
-     */
-    public void start(Map<String, KindRosters> kinds, Map<String, Duration> keepEnded) {
+    /** Adds a kind, or updates how long its ended workers are kept. Any thread may call it, also after {@link #start}. */
+    public void serve(String kind, KindRosters kindRosters, OutboxRelay.Kind client, Duration retention) {
+        keepEnded.put(kind, retention);
+        relayed.put(kind, client);
+        rosters.put(kind, kindRosters); // last, because the loop finds a kind by its rosters
+    }
+
+    /** Begins to load and save workers, and to apply the rows of the outbox. */
+    public void start() {
         table.setKinds(keepEnded);
+        // Each type of store has an outbox, because saves write the follow-ups of turns there
+        loop.setRelay(new OutboxRelay(
+                new OutboxTable(connections.saves()),
+                KeyTable.readerForRelay(connections.saves()),
+                relayed,
+                InstantSource.system()));
         // All kinds share the same partitions, so the rosters of any kind reach all owners
-        kinds.values().stream()
+        rosters.values().stream()
                 .findAny()
                 .map(RelayNotifier::new)
                 .ifPresent(owners -> loop.setFollowUpListener(owners::wake));
-        loop.serve(kinds);
+        loop.serve(rosters);
         loop.start();
     }
 
@@ -178,15 +193,6 @@ public final class WorkerStore {
     /** Null unless the store is the database of the application. */
     public @Nullable OutboxInserter outbox() {
         return outbox;
-    }
-
-    /** Begins to apply the rows of the outbox. Each type of store has such rows, because saves write the follow-ups of turns there. */
-    public void startRelay(Map<String, OutboxRelay.Kind> kinds) {
-        loop.setRelay(new OutboxRelay(
-                new OutboxTable(connections.saves()),
-                KeyTable.readerForRelay(connections.saves()),
-                kinds,
-                InstantSource.system()));
     }
 
     /** The file, URL or database, for messages. */

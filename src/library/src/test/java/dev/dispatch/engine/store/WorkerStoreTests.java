@@ -26,6 +26,7 @@ import dev.dispatch.engine.model.TurnResults;
 import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.save.CommitLoop;
 import dev.dispatch.engine.store.save.CommitStatus;
 import dev.dispatch.grid.cluster.Gate;
@@ -166,7 +167,8 @@ class WorkerStoreTests {
         HazelcastInstance member = mock();
         when(member.getUserContext()).thenReturn(new ConcurrentHashMap<>());
         store.connect(member, instances(), new Acknowledgments(HERE, (caller, all) -> {}), FakeCluster.unlimitedHeap());
-        store.start(kinds(), KINDS.stream().collect(Collectors.toMap(kind -> kind, kind -> Duration.ZERO)));
+        kinds().forEach((kind, rosters) -> store.serve(kind, rosters, mock(OutboxRelay.Kind.class), Duration.ZERO));
+        store.start();
     }
 
     private CommitLoop loop(LongSupplier nanoTime) {
