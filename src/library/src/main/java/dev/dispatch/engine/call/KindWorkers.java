@@ -12,6 +12,7 @@ import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,8 +80,7 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public boolean enlist(String name, S state) {
-        rollbacks.check("enlist");
-        return enlister.enlist(name, state);
+        return enlist(Collections.singletonMap(name, state)) > 0; // unlike Map.of, this leaves null to our checks
     }
 
     @Override

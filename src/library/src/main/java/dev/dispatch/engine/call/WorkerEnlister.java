@@ -86,14 +86,6 @@ final class WorkerEnlister<S> {
         return enlisted;
     }
 
-    /** Enlists one worker, and returns whether its name was free. */
-    boolean enlist(String name, S state) {
-        long now = clock.millis();
-        NewWorker worker = encoder.newWorker(name, state, now, 0, encoder.kind().trace());
-        reserve(worker);
-        return rosters.change(worker.name(), command(List.of(worker))) > 0;
-    }
-
     private static long bytes(NewWorker worker) {
         return WorkerRoster.heapBytes(worker.name(), worker.state());
     }
@@ -123,11 +115,8 @@ final class WorkerEnlister<S> {
         Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
         workers.stream()
                 .collect(Collectors.groupingBy(worker -> rosters.key(worker.name())))
-                .forEach((key, part) -> commands.put(key, command(part)));
+                .forEach((key, part) -> commands.put(
+                        key, new WorkerCommand.EnlistWorkers(UUID.randomUUID(), NewWorkers.of(part), clock.millis())));
         return rosters.sum(commands);
-    }
-
-    private RosterCommand<Integer> command(List<NewWorker> workers) {
-        return new WorkerCommand.EnlistWorkers(UUID.randomUUID(), NewWorkers.of(workers), clock.millis());
     }
 }
