@@ -4,7 +4,6 @@ import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import dev.dispatch.grid.settings.StartRefusedException;
 import javax.sql.DataSource;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.jdbc.core.JdbcOperations;
@@ -20,7 +19,7 @@ final class DataSourceBeans {
      *
      * @throws StartRefusedException if there is no such bean
      */
-    static DataSource choose(BeanFactory application, DispatchProperties.Store settings) {
+    static DataSource choose(ListableBeanFactory application, DispatchProperties.Store settings) {
         String name = settings.dataSource();
         DataSource chosen = name == null
                 ? application.getBeanProvider(DataSource.class).getIfUnique()
@@ -30,9 +29,8 @@ final class DataSourceBeans {
         if (chosen != null) {
             return chosen;
         }
-        String names = application instanceof ListableBeanFactory beans
-                ? String.join(", ", BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, DataSource.class))
-                : "";
+        String names =
+                String.join(", ", BeanFactoryUtils.beanNamesForTypeIncludingAncestors(application, DataSource.class));
         if (names.isEmpty()) {
             throw new StartRefusedException("dispatch.store.type=application needs a DataSource bean");
         }
@@ -48,9 +46,7 @@ final class DataSourceBeans {
      * refuses a schema that already has tables. Asking for the {@code JdbcTemplate} beans is enough, because Spring Boot makes
      * these depend on the migrations.
      */
-    static void awaitMigrations(BeanFactory application) {
-        if (application instanceof ListableBeanFactory beans) {
-            beans.getBeansOfType(JdbcOperations.class, false, true);
-        }
+    static void awaitMigrations(ListableBeanFactory application) {
+        application.getBeansOfType(JdbcOperations.class, false, true);
     }
 }

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ErrorHandler;
 
@@ -77,7 +77,7 @@ public final class WorkerStore {
      * @param application the beans of the application if its database is the store; else null
      */
     public static Optional<WorkerStore> open(
-            DispatchProperties properties, @Nullable BeanFactory application, TaskFailures failures) {
+            DispatchProperties properties, @Nullable ListableBeanFactory application, TaskFailures failures) {
         if (application == null && StoreLocation.of(properties).isEmpty()) {
             return Optional.empty();
         }

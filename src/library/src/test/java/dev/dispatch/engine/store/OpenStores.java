@@ -18,7 +18,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -62,7 +62,7 @@ final class OpenStores implements AfterEachCallback {
                 TestSettings.of("dispatch.store.url=" + url, "dispatch.store.username=" + PostgresqlServer.USER), null);
     }
 
-    WorkerStore store(DispatchProperties settings, @Nullable BeanFactory application) {
+    WorkerStore store(DispatchProperties settings, @Nullable ListableBeanFactory application) {
         WorkerStore store = WorkerStore.open(settings, application, new TaskFailures(Meters.NONE))
                 .orElseThrow();
         cleanUps.push(store::close);
