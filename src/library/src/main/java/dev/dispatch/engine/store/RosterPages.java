@@ -35,7 +35,7 @@ record RosterPages(String table, String key, Object beforeKeys) {
     private record Row<T>(RosterId roster, Object key, long bytes, T content) {}
 
     /** Returns a query for the rows after a key. Its parameters have the names of the key's columns. */
-    String select(Dialect dialect, String columns, int rows) {
+    private String select(Dialect dialect, String columns, int rows) {
         return "SELECT %s FROM %s WHERE %s ORDER BY kind, roster, %s%s"
                 .formatted(columns, table, dialect.afterKey("kind", "roster", key), key, dialect.limit(rows));
     }

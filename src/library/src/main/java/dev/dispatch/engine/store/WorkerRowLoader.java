@@ -1,5 +1,7 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.store.outbox.OutboxTable;
@@ -7,6 +9,7 @@ import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.store.StoreTable;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -57,7 +60,7 @@ final class WorkerRowLoader {
                 empty.keySet(),
                 COLUMNS.replace(":since", String.valueOf(now - StoreTable.ENDS_MILLIS)),
                 (row, index) -> row.getString("state") == null ? Optional.empty() : Optional.of(WorkerColumn.read(row)),
-                (id, worker) -> worker.ifPresent(rosters.apply(id)::restore),
+                (id, worker) -> worker.ifPresent(found -> restore(found, rosters.apply(id))),
                 complete -> {
                     Map<RosterId, WorkerRoster> filled = new TreeMap<>();
                     complete.forEach(id -> filled.put(id, rosters.apply(id)));
@@ -65,6 +68,20 @@ final class WorkerRowLoader {
                             (id, roster) -> held.getOrDefault(id, Set.of()).forEach(roster::holdForOutbox));
                     receiver.accept(filled);
                 });
+    }
+
+    /**
+     * The first release has saved states that PostgreSQL's {@code jsonb} refuses, and no marks. One such row would fail each query of a user that
+     * looks into states. So the save that ends this load writes the rows again.
+     */
+    private static void restore(WorkerSnapshot worker, WorkerRoster roster) {
+        roster.restore(worker);
+        if (roster.saveLog().storedMark().equals(Mark.NONE)) {
+            String state = new String(WorkerEntry.of(worker).state(), StandardCharsets.UTF_8);
+            if (!QueryableJson.of(state).equals(state)) {
+                roster.saveLog().requireFullSave();
+            }
+        }
     }
 
     long heapBytes(RosterId roster) {

@@ -92,11 +92,6 @@ final class WorkerSchema {
         }
     }
 
-    /** Whether the first release, which supported only two databases, may have written this store. */
-    boolean mayBeOfFirstRelease() {
-        return database.dialect() == Dialect.POSTGRESQL || database.dialect() == Dialect.SQLITE;
-    }
-
     /** How many scripts have run. */
     int version() {
         return database.query(this::version);
@@ -178,8 +173,9 @@ final class WorkerSchema {
     }
 
     private List<Script> scripts() {
+        boolean wasInFirstRelease = database.dialect() == Dialect.POSTGRESQL || database.dialect() == Dialect.SQLITE;
         return Stream.concat(
-                        (mayBeOfFirstRelease() ? TWO_FIRST_SCRIPTS : ONE_FIRST_SCRIPT).stream(), LATER_SCRIPTS.stream())
+                        (wasInFirstRelease ? TWO_FIRST_SCRIPTS : ONE_FIRST_SCRIPT).stream(), LATER_SCRIPTS.stream())
                 .toList();
     }
 

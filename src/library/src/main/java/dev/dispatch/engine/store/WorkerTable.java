@@ -42,13 +42,11 @@ class WorkerTable implements FencedTable {
     private final WorkerRowLoader pages;
     private final EmbeddedDatabaseCommits embedded;
     private final EndedWorkerCleanup cleanup;
-    private final QueryableStateMigration stateMigration;
 
     /** The kinds of this application. Null once the table has been checked for workers of other kinds. */
     private @Nullable Set<String> kindsToCheck;
 
     private boolean wasOpened;
-    private boolean mayHaveOldStates;
 
     /** Null unless {@link #isolate} was called. */
     private @Nullable Map<RosterId, Mark> isolatedMarks;
@@ -62,7 +60,6 @@ class WorkerTable implements FencedTable {
         this.pages = new WorkerRowLoader(database);
         this.embedded = new EmbeddedDatabaseCommits(database);
         this.cleanup = new EndedWorkerCleanup(this::forCleanup);
-        this.stateMigration = new QueryableStateMigration(database);
     }
 
     @Override
@@ -80,7 +77,6 @@ class WorkerTable implements FencedTable {
         schema.upgradeFrom(version);
         if (!wasOpened) {
             schema.requireAccess();
-            mayHaveOldStates = version > 0 && schema.mayBeOfFirstRelease();
         }
         wasOpened = true;
     }
@@ -171,9 +167,6 @@ class WorkerTable implements FencedTable {
 
     @Override
     public void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver) {
-        if (mayHaveOldStates) {
-            empty.keySet().forEach(roster -> stateMigration.runIfPending(roster.kind()));
-        }
         pages.fill(empty, now, receiver);
     }
 

@@ -16,6 +16,7 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxTable;
 import dev.dispatch.engine.store.outbox.PendingRow;
+import dev.dispatch.engine.store.save.FencedTable.Committed;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.grid.sql.StoreException;
@@ -34,6 +35,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -295,18 +297,26 @@ class ApplicationDatabaseTests {
         WorkerTable table = teamRunsScripts ? tableThatRunsNoScripts(pool(url)) : table(pool(url));
 
         table.open();
-        table.fill(Map.of(new RosterId("other", 5), WorkerRoster.stored(Mark.NONE, 1)), 0, filled -> {});
+        loadAndSave(table, new RosterId("other", 5));
         assertThat(sql(url).queryForList("SELECT DISTINCT state FROM dispatch_workers", String.class))
                 .as("the states of a kind that only another application has")
                 .containsExactly(state);
 
-        table.fill(Map.of(SITES, WorkerRoster.stored(Mark.NONE, 1)), 0, filled -> {});
+        loadAndSave(table, SITES);
 
         assertThat(sql(url).queryForList("SELECT DISTINCT state FROM dispatch_workers", String.class))
                 .containsExactly("\"\uFFFD\"");
         assertThat(WorkerEntry.of(table.find(SITES, "w1").orElseThrow()).state())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo(state);
+    }
+
+    /** Each load ends with a save. */
+    private static void loadAndSave(WorkerTable table, RosterId id) {
+        WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
+        table.fill(Map.of(id, roster), 0, filled -> {});
+        assertThat(table.commit(0, Map.of(id, Objects.requireNonNull(roster.checkpoint())), 0))
+                .isEqualTo(new Committed());
     }
 
     @ParameterizedTest
