@@ -100,7 +100,6 @@ final class EngineContext extends AnnotationConfigApplicationContext {
                 .ifAvailable(bundles -> registerBean(SslBundles.class, () -> bundles));
         registerBean(Meters.class, meters);
         registerBean(InstanceEventLog.class, () -> new InstanceEventLog(application));
-        registerBean(MinimumInstancesLog.class);
         registerBean(
                 WorkerEvents.class,
                 () -> new WorkerEvents(application, failures().of("worker-events")));

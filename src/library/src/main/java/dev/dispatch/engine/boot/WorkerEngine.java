@@ -191,11 +191,11 @@ final class WorkerEngine
         drain().setIdleCheck(runningKinds()::areIdle);
         drain().deferPromotion();
         context.start();
-        context.getBean(MinimumInstancesLog.class).start();
         membership.ifPresent(MembershipService::allowResets);
 
         StartupBarrier barrier = new StartupBarrier(instances(), drain(), runningKinds(), store, membership);
         TurnStarter turns = new TurnStarter(runningKinds(), drain(), barrier, context.failures());
+        turns.repeat(new MinimumInstancesLog(instances()), MinimumInstancesLog.INTERVAL);
         store.ifPresent(opened -> turns.repeat(
                 new OutageDrain(
                         opened.status(),

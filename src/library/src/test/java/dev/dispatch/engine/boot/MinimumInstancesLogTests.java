@@ -5,7 +5,6 @@ import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
@@ -32,16 +31,15 @@ class MinimumInstancesLogTests {
         Instances instances = mock(Instances.class, RETURNS_DEEP_STUBS);
         when(instances.gate()).thenReturn(new Gate(1, () -> 0, () -> state));
         when(instances.self().state()).then(call -> state);
-        MinimumInstancesLog log = new MinimumInstancesLog(mock(HazelcastInstance.class, RETURNS_DEEP_STUBS), instances);
+        MinimumInstancesLog log = new MinimumInstancesLog(instances);
 
-        log.check(); // another starting instance announces itself
         state = Instance.State.JOINING;
-        log.start();
+        log.run();
         assertThat(output).doesNotContain("drained");
 
         state = Instance.State.DRAINED;
-        log.check();
-        log.check();
+        log.run();
+        log.run();
         assertThat(output).containsOnlyOnce("All remaining instances are drained");
     }
 }
