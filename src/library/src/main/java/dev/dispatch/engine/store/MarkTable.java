@@ -23,8 +23,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 /** The statements for {@code dispatch_marks}, which has the {@link Mark} up to which each roster is saved. */
 final class MarkTable {
     private static final String COLUMNS = " dispatch_marks (kind, roster, changes, hash) ";
-    private static final String HAS_MARK = " WHERE kind = ? AND roster = ? AND changes = ? AND hash = ?";
-    private static final String UPDATE = "UPDATE dispatch_marks SET changes = ?, hash = ?" + HAS_MARK;
+    private static final String UPDATE =
+            "UPDATE dispatch_marks SET changes = ?, hash = ? WHERE kind = ? AND roster = ? AND changes = ? AND hash = ?";
     private static final String INSERT = "INSERT INTO" + COLUMNS
             + "SELECT ?, ?, ?, ? WHERE NOT EXISTS (SELECT 1 FROM dispatch_marks WHERE kind = ? AND roster = ?)";
 
@@ -39,7 +39,7 @@ final class MarkTable {
             WHERE (old.kind, old.roster, old.changes, old.hash) IN (SELECT kind, roster, changes, hash FROM moves) RETURNING 1) \
             %s FROM moved""".formatted(Fence.select("count(*)", "(SELECT count(*) FROM moves)", Fence.STALE_MARK));
 
-    /** The compare-and-set of one mark. */
+    /** The compare-and-set of one mark. The two marks differ, or MySQL with {@code useAffectedRows} would not count the row. */
     record Move(String kind, int roster, Mark from, Mark to) {
         private @Nullable Object[] values() {
             return new @Nullable Object[] {kind, roster, from.number(), from.hash(), to.number(), to.hash()};
@@ -109,25 +109,10 @@ final class MarkTable {
 
     /** For MySQL, whose drivers may send a batch row by row. */
     private static void moveKind(StatementPipeline pipeline, String kind, List<Move> moves, LongConsumer moved) {
-        List<Move> inserted = new ArrayList<>();
-        List<Move> updated = new ArrayList<>();
-        for (Move move : moves) {
-            if (move.from().equals(Mark.NONE)) {
-                inserted.add(move);
-            } else if (move.from().equals(move.to())) {
-                // With useAffectedRows, an update would not count this row
-                pipeline.add(
-                        "SELECT 1 FROM dispatch_marks" + HAS_MARK + " FOR UPDATE",
-                        List.of(
-                                kind,
-                                move.roster(),
-                                move.from().number(),
-                                move.from().hash()),
-                        moved);
-            } else {
-                updated.add(move);
-            }
-        }
+        List<Move> inserted =
+                moves.stream().filter(move -> move.from().equals(Mark.NONE)).toList();
+        List<Move> updated =
+                moves.stream().filter(move -> !move.from().equals(Mark.NONE)).toList();
         if (!inserted.isEmpty()) {
             pipeline.add(
                     "INSERT IGNORE INTO" + COLUMNS + "VALUES " + repeat("(?, ?, ?, ?)", ", ", inserted),

@@ -131,16 +131,6 @@ class SaveTransactionTests {
     }
 
     @Test
-    void checkpointWithoutAChangeOnlyChecksTheMark() {
-        RosterCheckpoint same = new RosterCheckpoint(
-                mark(1), mark(1), List.of(), false, List.of(), List.of(), CheckpointMail.NONE, List.of());
-        assertThat(commit(Map.of(SITES, same))).isEqualTo(new StaleMark());
-        commit(Map.of(SITES, checkpoint(0)));
-        assertThat(commit(Map.of(SITES, same))).isEqualTo(COMMITTED);
-        assertThat(commit(Map.of())).isEqualTo(COMMITTED);
-    }
-
-    @Test
     void saveOfAnotherEpochChangesNothing() {
         Map<RosterId, RosterCheckpoint> save = Map.of(SITES, checkpoint(Mark.NONE, workers("Bob"), addToOutbox()));
         List<?> before = content();
