@@ -28,6 +28,10 @@ public record OutboxRow(
         this(id, roster, operation, createdAt, name, worker, null);
     }
 
+    public WorkerId workerId() {
+        return new WorkerId(roster, name);
+    }
+
     /** Estimates the heap for this row. */
     public long heapBytes() {
         return (message == null ? 0 : message.heapBytes())

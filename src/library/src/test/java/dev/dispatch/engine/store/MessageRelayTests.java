@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.testing.DatabaseSource;
@@ -107,6 +108,27 @@ class MessageRelayTests {
         assertThat(targets).anyMatch(name -> site.roster.find(name) == null);
         site.runFor(100);
         assertThat(targets).map(site::take).containsOnly(numbers(1));
+    }
+
+    @Test
+    void announcedRowOvertakesAFanOutWithHigherIds() {
+        RelayedRoster site = new RelayedRoster(table, 9);
+        site.send(SITES, "Zoe", 2);
+        List<String> targets = numbers(5 * OutboxRelay.PAGE).stream()
+                .map(number -> "Target " + number)
+                .toList();
+        site.add(targets.stream()
+                .map(name -> TestMail.send(SITES, TestMail.message(name, 0)))
+                .toList());
+
+        site.relay.prefer(List.of(new WorkerId(SITES, "Zoe")));
+        site.step();
+
+        assertThat(site.take("Zoe")).isEqualTo(numbers(2));
+        assertThat(targets).anyMatch(name -> site.roster.find(name) == null);
+        site.runFor(100);
+        assertThat(targets).map(site::take).containsOnly(numbers(1));
+        assertThat(site.take("Zoe")).isEmpty();
     }
 
     @Test

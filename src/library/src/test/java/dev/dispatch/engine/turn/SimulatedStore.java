@@ -3,6 +3,7 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.store.InstanceTable;
 import dev.dispatch.engine.store.SimulatedInstanceTable;
@@ -26,6 +27,7 @@ import dev.dispatch.grid.store.StoreTable;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -277,8 +279,8 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
     }
 
     @Override
-    public boolean requestRelay() {
-        return loop.requestRelay();
+    public boolean requestRelay(Collection<WorkerId> workers) {
+        return loop.requestRelay(workers);
     }
 
     @Override

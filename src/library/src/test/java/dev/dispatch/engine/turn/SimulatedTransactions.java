@@ -97,7 +97,7 @@ final class SimulatedTransactions {
     void wakeRelays() {
         world.instances.stream()
                 .filter(any -> world.random.nextBoolean())
-                .forEach(instance -> instance.store().requestRelay());
+                .forEach(instance -> instance.store().requestRelay(List.of()));
     }
 
     private OutboxRow row(String name, Operation operation) {

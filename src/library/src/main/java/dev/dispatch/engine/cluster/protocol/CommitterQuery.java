@@ -4,7 +4,9 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.grid.roster.Roster;
+import java.util.List;
 import java.util.Map.Entry;
 import org.jspecify.annotations.Nullable;
 
@@ -20,14 +22,24 @@ public abstract class CommitterQuery<R extends @Nullable Object>
         committer = Committer.of(member);
     }
 
-    /** Tells the owner that the outbox has rows for it. Answers whether the owner needed to know. */
+    /** Tells the owner that the outbox has rows for some of its workers. Answers whether the owner needed to know. */
     public static final class WakeRelay extends CommitterQuery<Boolean> {
         private static final long serialVersionUID = 1;
+
+        private final List<WorkerId> workers;
+
+        public WakeRelay(List<WorkerId> workers) {
+            this.workers = workers;
+        }
+
+        public List<WorkerId> workers() {
+            return workers;
+        }
 
         @Override
         public Boolean process(Entry<Integer, @Nullable Roster> entry) {
             Committer owner = committer;
-            return owner != null && owner.requestRelay();
+            return owner != null && owner.requestRelay(workers);
         }
     }
 

@@ -4,22 +4,27 @@ import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.grid.roster.RosterId;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which rows the relay gets next. Not thread-safe.
+ * Decides which rows the relay gets next. Only {@link #prefer} is thread-safe.
  *
  * <p>Each page has the rows with the highest ids, so a new row waits for no backlog of other workers. Usually these are all rows, and one query
  * is enough. Otherwise an {@link OutboxSweep} adds older rows, but only if some of them are new to the relay, or are due for a retry. A row
- * that commits after many later ones waits for the next pass.
+ * that commits while a fan-out is saved lies among the rows of the fan-out, so the sweep begins with the workers that wake-up calls have named.
  */
 final class OutboxCursor implements OutboxRelay.PageReader {
     private final OutboxTable table;
     private final InstantSource clock;
     private final LastRowsCache lastRows = new LastRowsCache();
+    private final BlockingQueue<WorkerId> preferred = new ArrayBlockingQueue<>(OutboxSweep.MAX_QUERIES);
     private @Nullable OutboxSweep sweep;
 
     /** Whether the outbox may have rows that neither a page has had, nor the present sweep will reach. */
@@ -44,7 +49,14 @@ final class OutboxCursor implements OutboxRelay.PageReader {
     }
 
     @Override
+    public void prefer(Collection<WorkerId> workers) {
+        workers.forEach(preferred::offer);
+    }
+
+    @Override
     public OutboxPage read(Set<RosterId> rosters, WorkerBackoff backoff) {
+        Set<WorkerId> first = new HashSet<>();
+        preferred.drainTo(first);
         OutboxTable.Newest newest =
                 table.readNewest(rosters, isCongested ? OutboxSweep.FEW_ROWS : OutboxRelay.PAGE, wasFull);
         hasUnseenRows |= (newest.isFull() && newest.firstId() > seenId)
@@ -61,11 +73,12 @@ final class OutboxCursor implements OutboxRelay.PageReader {
             return OutboxPage.of(newest.rows());
         }
         return sweep != null || hasUnseenRows || backoff.untilPass(clock.millis()) == 0
-                ? addOlderRows(newest.rows(), rosters, backoff)
+                ? addOlderRows(newest.rows(), first, rosters, backoff)
                 : new OutboxPage(newest.rows(), OutboxPage.Rest.BACKLOG);
     }
 
-    private OutboxPage addOlderRows(List<PendingRow> newest, Set<RosterId> rosters, WorkerBackoff backoff) {
+    private OutboxPage addOlderRows(
+            List<PendingRow> newest, Set<WorkerId> first, Set<RosterId> rosters, WorkerBackoff backoff) {
         OutboxSweep present = sweep != null ? sweep : new OutboxSweep(lastRows, backoff);
         boolean needsAnotherPass = sweep != null && hasUnseenRows;
         sweep = null; // a failure begins a new pass
@@ -78,6 +91,7 @@ final class OutboxCursor implements OutboxRelay.PageReader {
                 kinds,
                 index -> present.nextPage(
                         index,
+                        first,
                         worker -> rosters.contains(worker.roster()) && !served.contains(worker),
                         clock.millis())));
         hasUnseenRows = needsAnotherPass || present.isPageFull(); // a full page may lack rows of its last workers

@@ -15,6 +15,7 @@ import dev.dispatch.grid.roster.WorkerLookupResult;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,6 +76,9 @@ public final class OutboxRelay implements Relay {
         /** Reads the next rows of some rosters. It may leave out those that exceed the quota of their worker. */
         OutboxPage read(Set<RosterId> rosters, WorkerBackoff backoff);
 
+        /** See {@link Relay#prefer}. */
+        default void prefer(Collection<WorkerId> workers) {}
+
         /** A cheap check, which spares an idle instance from asking its rosters for their marks. */
         default boolean mayHaveRows() {
             return true;
@@ -125,6 +129,11 @@ public final class OutboxRelay implements Relay {
     @Override
     public boolean isBusy() {
         return isBusy;
+    }
+
+    @Override
+    public void prefer(Collection<WorkerId> workers) {
+        pages.prefer(workers);
     }
 
     /**

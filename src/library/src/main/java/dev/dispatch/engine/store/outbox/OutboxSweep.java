@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -22,7 +23,10 @@ final class OutboxSweep {
     static final int FEW_ROWS = 32;
 
     /** The limit for one page, because calls wait for their save meanwhile. */
-    private static final int MAX_WINDOWS = 64;
+    static final int MAX_QUERIES = 64;
+
+    /** How many rows a worker gets ahead of its place in the pass. All such workers fill at most half a page, so the pass goes on. */
+    private static final int PREFERRED_ROWS = OutboxRelay.PAGE / 2 / MAX_QUERIES;
 
     private final LastRowsCache lastRows;
     private final WorkerBackoff backoff;
@@ -58,10 +62,16 @@ final class OutboxSweep {
         return chosen.size() >= OutboxRelay.PAGE || !hasRoom();
     }
 
-    List<PendingRow> nextPage(OutboxIndex index, Predicate<WorkerId> isWanted, long now) {
+    /** Reads the rows of the {@code first} workers, and then goes on with the pass. */
+    List<PendingRow> nextPage(OutboxIndex index, Set<WorkerId> first, Predicate<WorkerId> isWanted, long now) {
         chosen.clear();
         chosenBytes = 0;
-        for (int window = 0; !isComplete && window < MAX_WINDOWS && !isPageFull(); window++) {
+        for (WorkerId worker : first) {
+            if (isWanted.test(worker) && !backoff.isWaiting(worker)) {
+                chooseFromBacklog(index, worker, PREFERRED_ROWS, now);
+            }
+        }
+        for (int window = 0; !isComplete && window < MAX_QUERIES && !isPageFull(); window++) {
             isComplete = !readWindow(index, isWanted, now);
         }
         if (!isComplete && lastId == Long.MAX_VALUE) {

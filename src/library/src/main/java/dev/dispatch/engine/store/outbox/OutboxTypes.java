@@ -3,6 +3,7 @@ package dev.dispatch.engine.store.outbox;
 import static dev.dispatch.grid.member.RecordCodec.recordType;
 
 import dev.dispatch.engine.cluster.protocol.CommitterQuery.WakeRelay;
+import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.grid.member.CompactType;
 import java.util.List;
 
@@ -15,6 +16,12 @@ public final class OutboxTypes {
                 recordType("dispatch.apply-outbox", ApplyOutbox.class),
                 recordType("dispatch.outbox-change", ApplyOutbox.Change.class),
                 recordType("dispatch.pending-row", PendingRow.class),
-                new CompactType<>("dispatch.wake-store", new WakeRelay(), in -> new WakeRelay(), (out, wake) -> {}));
+                recordType("dispatch.worker-id", WorkerId.class),
+                new CompactType<>(
+                        "dispatch.wake-store",
+                        new WakeRelay(List.of()),
+                        in -> new WakeRelay(List.of(in.readArrayOfCompact("workers", WorkerId.class))),
+                        (out, wake) -> out.writeArrayOfCompact(
+                                "workers", wake.workers().toArray(WorkerId[]::new))));
     }
 }

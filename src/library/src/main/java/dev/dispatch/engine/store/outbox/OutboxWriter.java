@@ -2,18 +2,18 @@ package dev.dispatch.engine.store.outbox;
 
 import dev.dispatch.engine.cluster.KindRosters;
 import dev.dispatch.engine.model.OutboxRow;
-import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.worker.Workers;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the rows of a kind to the outbox, and wakes the owners of their rosters after the commit. Thread-safe. */
+/** Writes the rows of a kind to the outbox, and wakes the owners of their workers after the commit. Thread-safe. */
 public final class OutboxWriter {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    private record WakeAfterCommit(RelayNotifier owners, RosterId roster) implements CurrentTransaction.Action {
+    private record WakeAfterCommit(RelayNotifier owners, WorkerId worker) implements CurrentTransaction.Action {
 
         @Override
         public void run(boolean isLate) {
@@ -21,7 +21,7 @@ public final class OutboxWriter {
                 log.error(
                         "onCommit() was called in afterCommit(), where Spring commits nothing more; the change is lost if the pool has auto-commit off. Use REQUIRES_NEW or a @TransactionalEventListener");
             }
-            owners.wake(Set.of(roster));
+            owners.wake(Set.of(worker));
         }
     }
 
@@ -40,10 +40,10 @@ public final class OutboxWriter {
         }
         if (outbox.boundConnection().hasTransactionEnded()) {
             outbox.addAndCommit(row);
-            owners.wake(Set.of(row.roster()));
+            owners.wake(Set.of(row.workerId()));
         } else {
             outbox.add(row);
-            CurrentTransaction.afterCommit(new WakeAfterCommit(owners, row.roster()));
+            CurrentTransaction.afterCommit(new WakeAfterCommit(owners, row.workerId()));
         }
         return true;
     }
@@ -52,7 +52,7 @@ public final class OutboxWriter {
     public boolean addBehindOthers(OutboxRow row) {
         boolean isAdded = outbox.addBehindOthers(row);
         if (isAdded) {
-            owners.wake(Set.of(row.roster()));
+            owners.wake(Set.of(row.workerId()));
         }
         return isAdded;
     }

@@ -7,6 +7,7 @@ import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.SaveLog.Summary;
+import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.store.save.RosterRequests.Answers;
 import dev.dispatch.grid.cluster.Instances;
@@ -16,6 +17,7 @@ import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.grid.store.StoreLoop;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -70,7 +72,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     private volatile @Nullable HeapBudget heap;
     private volatile BooleanSupplier crashCheck = () -> false;
     private volatile @Nullable Relay relay;
-    private volatile Consumer<Set<RosterId>> followUpListener = targets -> {};
+    private volatile Consumer<Set<WorkerId>> followUpListener = targets -> {};
 
     /** All rosters that this instance owned at this {@code nanoTime} are loaded. */
     private volatile long loadedAsOf;
@@ -125,12 +127,12 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         this.relay = relay;
     }
 
-    /** Sets what wakes the owners of rosters for which a save has written rows to the outbox. The listener must not block. */
-    public void setFollowUpListener(Consumer<Set<RosterId>> listener) {
+    /** Sets what wakes the owners of workers for which a save has written rows to the outbox. The listener must not block. */
+    public void setFollowUpListener(Consumer<Set<WorkerId>> listener) {
         followUpListener = listener;
     }
 
-    void announceFollowUps(Set<RosterId> targets) {
+    void announceFollowUps(Set<WorkerId> targets) {
         if (!targets.isEmpty()) {
             followUpListener.accept(targets);
         }
@@ -174,9 +176,12 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     }
 
     @Override
-    public boolean requestRelay() {
-        isRelayRequested.set(true);
+    public boolean requestRelay(Collection<WorkerId> workers) {
         Relay outbox = relay;
+        if (outbox != null) {
+            outbox.prefer(workers);
+        }
+        isRelayRequested.set(true);
         boolean isNeeded = outbox == null || !outbox.isBusy();
         if (isNeeded) {
             wakeUp();

@@ -106,7 +106,7 @@ final class GroupCommit {
 
     private void committed(Map<RosterId, RosterCheckpoint> checkpoints, long epoch, long start) {
         List<Acknowledgment> acknowledgments = new ArrayList<>();
-        Set<RosterId> followUpTargets = new HashSet<>();
+        Set<WorkerId> followUpTargets = new HashSet<>();
         checkpoints.forEach((id, saved) -> {
             // Tells the roster that it is saved. If this command gets lost, the store refuses the next save, and the
             // roster is compared
@@ -122,7 +122,7 @@ final class GroupCommit {
             acknowledgments.addAll(saved.acknowledgments());
             saved.mail()
                     .followUps()
-                    .forEach(followUp -> followUpTargets.add(followUp.row().roster()));
+                    .forEach(followUp -> followUpTargets.add(followUp.row().workerId()));
         });
         loop.acknowledgments().send(acknowledgments);
         loop.announceFollowUps(followUpTargets);

@@ -1,7 +1,9 @@
 package dev.dispatch.engine.store.save;
 
 import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.grid.roster.RosterId;
+import java.util.Collection;
 import java.util.Map;
 
 /**
@@ -18,6 +20,9 @@ public interface Relay {
 
     /** Whether changes arrive so fast that the relay polls for them in batches, and needs no announcements. Any thread may ask. */
     boolean isBusy();
+
+    /** Lets the changes of these workers overtake a backlog. Best effort. Any thread may call it. */
+    void prefer(Collection<WorkerId> workers);
 
     /**
      * Applies some of the waiting changes, and returns the longest time until the loop should save them and ask again, in milliseconds.

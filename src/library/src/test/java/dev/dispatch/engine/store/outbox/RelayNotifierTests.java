@@ -10,6 +10,7 @@ import static org.mockito.Mockito.when;
 import com.hazelcast.cluster.Member;
 import dev.dispatch.engine.cluster.KindRosters;
 import dev.dispatch.engine.cluster.protocol.CommitterQuery.WakeRelay;
+import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.List;
 import java.util.Optional;
@@ -37,23 +38,23 @@ class RelayNotifierTests {
 
     @Test
     void silentOwnerDoesNotDelayTheCallToAnother() {
-        notifier.wake(Set.of(roster(0)));
-        notifier.wake(Set.of(roster(1)));
+        notifier.wake(Set.of(worker(0)));
+        notifier.wake(Set.of(worker(1)));
 
         assertThat(called).containsExactly(0, 1);
     }
 
     @Test
-    void rostersOfOneOwnerShareACall() {
-        notifier.wake(Set.of(roster(0), roster(2), roster(4)));
+    void workersOfOneOwnerShareACall() {
+        notifier.wake(Set.of(worker(0), worker(2), worker(4)));
 
         assertThat(called).hasSize(1);
     }
 
     @Test
     void commitDuringACallGetsAnotherCall() {
-        notifier.wake(Set.of(roster(0)));
-        notifier.wake(Set.of(roster(2)));
+        notifier.wake(Set.of(worker(0)));
+        notifier.wake(Set.of(worker(2)));
 
         await().untilAsserted(() -> assertThat(called).containsExactly(0, 2));
     }
@@ -61,13 +62,13 @@ class RelayNotifierTests {
     @Test
     void commitsShareCalls() {
         for (int commit = 0; commit < 100; commit++) {
-            notifier.wake(Set.of(roster(0)));
+            notifier.wake(Set.of(worker(0)));
         }
 
         assertThat(called).hasSizeLessThan(100);
     }
 
-    private static RosterId roster(int key) {
-        return new RosterId("sites", key);
+    private static WorkerId worker(int key) {
+        return new WorkerId(new RosterId("sites", key), "Ada");
     }
 }

@@ -22,6 +22,7 @@ import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.grid.store.StoreLoop;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,7 +89,7 @@ class CommitLoopTests {
         loop.setRelay(relay);
         cluster.delayAnswersTo(SaveCommand.Summarize.class);
 
-        loop.requestRelay();
+        loop.requestRelay(List.of());
         review();
 
         verify(relay).apply(eq(Map.of(ROSTER, rows.mark(ROSTER))), any());
@@ -101,7 +102,7 @@ class CommitLoopTests {
         review();
         loop.setRelay(relay);
 
-        assertThat(loop.requestRelay()).isFalse();
+        assertThat(loop.requestRelay(List.of())).isFalse();
         loop.step(false);
         verify(relay, never()).apply(any(), any());
 
