@@ -8,8 +8,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -23,6 +25,9 @@ public final class Mailboxes {
     private final Map<UUID, Envelope> deadLetters = new LinkedHashMap<>();
     private final Set<UUID> waiting = new HashSet<>();
     private final Map<UUID, Envelope> unchecked = new LinkedHashMap<>();
+
+    /** For each time of sending, the number of mailboxes whose first message has that time. */
+    private final NavigableMap<Long, Integer> firstsBySentAt = new TreeMap<>();
 
     private long lastPosition;
 
@@ -38,7 +43,11 @@ public final class Mailboxes {
                 unchecked.put(envelope.id(), envelope);
             }
         } else {
-            byName.computeIfAbsent(envelope.name(), name -> new ArrayDeque<>(2)).add(envelope);
+            Deque<Envelope> mailbox = byName.computeIfAbsent(envelope.name(), name -> new ArrayDeque<>(2));
+            if (mailbox.isEmpty()) {
+                countFirst(envelope, 1);
+            }
+            mailbox.add(envelope);
             waiting.add(envelope.id());
         }
         skipPositions(envelope.position());
@@ -53,13 +62,20 @@ public final class Mailboxes {
             deadBytes -= envelope.heapBytes();
         } else {
             Deque<Envelope> mailbox = Objects.requireNonNull(byName.get(envelope.name()));
+            countFirst(mailbox.getFirst(), -1);
             mailbox.removeFirstOccurrence(envelope);
             if (mailbox.isEmpty()) {
                 byName.remove(envelope.name());
+            } else {
+                countFirst(mailbox.getFirst(), 1);
             }
             waiting.remove(envelope.id());
         }
         bytes -= envelope.heapBytes();
+    }
+
+    private void countFirst(Envelope first, int change) {
+        firstsBySentAt.merge(first.message().sentAt(), change, (a, b) -> a + b == 0 ? null : a + b);
     }
 
     /** Replaces the first envelope of a mailbox by another one of the same message. */
@@ -104,12 +120,9 @@ public final class Mailboxes {
         return mailbox == null ? List.of() : Collections.unmodifiableCollection(mailbox);
     }
 
-    /** See {@link MailCount#oldestSentAt}. Reads the first message of each mailbox. */
+    /** See {@link MailCount#oldestSentAt}. */
     public long oldestSentAt() {
-        return byName.values().stream()
-                .mapToLong(mailbox -> mailbox.getFirst().message().sentAt())
-                .min()
-                .orElse(Long.MAX_VALUE);
+        return firstsBySentAt.isEmpty() ? Long.MAX_VALUE : firstsBySentAt.firstKey();
     }
 
     /** Whether a message waits, or is a dead letter. */
