@@ -152,7 +152,7 @@ final class RunningKinds {
 
         for (KindClient<?> kind : kinds) {
             Running running = startKind(kind, gates);
-            running.turns().answerCallsOnly();
+            running.turns().loop().answerCallsOnly();
             own.add(running);
             String name = kind.kind().name();
             store.ifPresent(opened -> opened.serve(
@@ -242,7 +242,7 @@ final class RunningKinds {
 
     /** Whether this instance owns no rosters, and has delivered the results of all its turns. */
     boolean areIdle() {
-        return own.stream().allMatch(kind -> kind.turns().isIdle());
+        return own.stream().allMatch(kind -> kind.turns().loop().isIdle());
     }
 
     /** See {@link KindRosters#wereLoaded}. */
@@ -279,8 +279,8 @@ final class RunningKinds {
         forwarding.shutdownNow();
         for (Running kind : all) {
             kind.client().refuse(message);
-            kind.turns().endTurns();
-            kind.turns().interruptTurns();
+            kind.turns().loop().endTurns();
+            kind.turns().loop().interruptTurns();
         }
     }
 

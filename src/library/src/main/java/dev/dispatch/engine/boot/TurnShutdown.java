@@ -1,7 +1,7 @@
 package dev.dispatch.engine.boot;
 
 import com.hazelcast.core.LifecycleService;
-import dev.dispatch.engine.turn.TurnLoopLifecycle;
+import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Handover;
 import dev.dispatch.worker.Workers;
@@ -19,7 +19,7 @@ import org.springframework.core.env.Environment;
  * migration of its own roster. Running turns then get some time to finish, and the rest are interrupted. Other instances repeat
  * interrupted turns at once.
  */
-record TurnShutdown(Collection<TurnLoopLifecycle<?>> kinds, Handover handover, Gate gate, LifecycleService member) {
+record TurnShutdown(Collection<? extends TurnLoop<?>> kinds, Handover handover, Gate gate, LifecycleService member) {
 
     private static final String TIMEOUT_SETTING = "spring.lifecycle.timeout-per-shutdown-phase";
 
@@ -42,21 +42,21 @@ record TurnShutdown(Collection<TurnLoopLifecycle<?>> kinds, Handover handover, G
      */
     void endTurns(Environment settings) {
         awaitTurns(settings);
-        kinds.forEach(TurnLoopLifecycle::answerCallsOnly);
+        kinds.forEach(TurnLoop::answerCallsOnly);
     }
 
     /** Ends the messages that have begun since {@link #endTurns}. Spring has waited for their callers, so they get little time. */
     void endCalls() {
-        kinds.forEach(TurnLoopLifecycle::endTurns);
+        kinds.forEach(TurnLoop::endTurns);
         if (!await(this::haveTurnsEnded, INTERRUPT_TIMEOUT, gate::isOpen)) {
-            kinds.forEach(TurnLoopLifecycle::interruptTurns);
+            kinds.forEach(TurnLoop::interruptTurns);
         }
     }
 
     private void awaitTurns(Environment settings) {
-        kinds.forEach(TurnLoopLifecycle::beginStop);
+        kinds.forEach(TurnLoop::beginStop);
         awaitHandover();
-        kinds.forEach(TurnLoopLifecycle::endTurns);
+        kinds.forEach(TurnLoop::endTurns);
         Duration timeout = WorkersAutoConfiguration.bind(settings, TIMEOUT_SETTING, Duration.class)
                 .orElse(DEFAULT_TIMEOUT);
         // With too few instances, rosters accept no results, so the turns would be repeated anyway
@@ -67,7 +67,7 @@ record TurnShutdown(Collection<TurnLoopLifecycle<?>> kinds, Handover handover, G
                 "Interrupting any turns that still run; {} gives them up to {} s",
                 TIMEOUT_SETTING,
                 timeout.toSeconds());
-        kinds.forEach(TurnLoopLifecycle::interruptTurns);
+        kinds.forEach(TurnLoop::interruptTurns);
         if (!await(this::haveTurnsEnded, INTERRUPT_TIMEOUT, () -> true)) {
             log.warn("Some turns have not ended, or their results are not delivered; other instances repeat them");
         }
@@ -83,7 +83,7 @@ record TurnShutdown(Collection<TurnLoopLifecycle<?>> kinds, Handover handover, G
     }
 
     private boolean haveTurnsEnded() {
-        return kinds.stream().allMatch(TurnLoopLifecycle::haveTurnsEnded);
+        return kinds.stream().allMatch(TurnLoop::haveTurnsEnded);
     }
 
     private boolean await(BooleanSupplier condition, Duration timeout, BooleanSupplier isWorthWaiting) {

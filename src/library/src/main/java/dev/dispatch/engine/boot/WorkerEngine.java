@@ -7,6 +7,7 @@ import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.membership.Overview;
 import dev.dispatch.engine.store.save.CommitStatus;
+import dev.dispatch.engine.turn.TurnLoopLifecycle;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.ApplicationPool;
 import dev.dispatch.engine.turn.recurring.JobReconciler;
@@ -279,7 +280,9 @@ final class WorkerEngine
 
     private TurnShutdown turnShutdown() {
         return new TurnShutdown(
-                runningKinds().turnRunners().values(),
+                runningKinds().turnRunners().values().stream()
+                        .map(TurnLoopLifecycle::loop)
+                        .toList(),
                 context.getBean(Handover.class),
                 instances().gate(),
                 member().getLifecycleService());

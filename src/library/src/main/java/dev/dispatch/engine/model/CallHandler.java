@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the calls of an application on a roster. It deduplicates repeated commands, and decides whether a call or a turn
- * comes first. The methods of the same names in {@link WorkerRoster} describe the calls.
+ * comes first.
  */
-final class CallHandler {
+public final class CallHandler {
     /** When an update and a turn compete for a worker, one gives way to the other for this time. */
     private static final long YIELD_MILLIS = 1_000;
 
@@ -51,7 +51,8 @@ final class CallHandler {
         this.home = home;
     }
 
-    int runAwaited(IntSupplier command) {
+    /** Runs a command whose caller waits for the store. A turn that would see a state from this command waits too. */
+    public int runAwaited(IntSupplier command) {
         try {
             return changes.runAwaited(command);
         } finally {
@@ -59,7 +60,8 @@ final class CallHandler {
         }
     }
 
-    int enlist(UUID command, NewWorkers batch, long now) {
+    /** Enlists the workers whose names are free, and returns their number. Idempotent for each command id. */
+    public int enlist(UUID command, NewWorkers batch, long now) {
         Map<String, NewWorker> byName = new LinkedHashMap<>();
         batch.forEach(worker -> byName.putIfAbsent(worker.name(), worker));
         deferWakeUp(now);
@@ -72,7 +74,14 @@ final class CallHandler {
         return enlisted;
     }
 
-    UpdateResult update(
+    /**
+     * Replaces the state of a worker between two turns, by compare-and-set. Idempotent for each command id.
+     *
+     * @param enlistedAt identifies the worker that the caller has read, among workers of the same name
+     * @param revision the {@link WorkerEntry#revision} that the caller has read
+     * @param isEqual whether the new state equals the present one, even if their bytes differ; the turn then keeps its id
+     */
+    public UpdateResult update(
             UUID command,
             String name,
             long enlistedAt,
@@ -94,7 +103,8 @@ final class CallHandler {
         return remember(command, UpdateResult.MADE);
     }
 
-    UpdateResult refuseUpdate(UUID command, String name, long enlistedAt, long revision, long now) {
+    /** Has the effects of an {@link #update} that meets a conflict, even if this copy sees none. */
+    public UpdateResult refuseUpdate(UUID command, String name, long enlistedAt, long revision, long now) {
         UpdateResult answer = checkUpdate(command, name, enlistedAt, revision, now);
         return answer != null ? answer : remember(command, UpdateResult.OUTDATED);
     }
@@ -130,7 +140,8 @@ final class CallHandler {
         return null;
     }
 
-    int reschedule(List<NewDeadline> deadlines) {
+    /** Sets new deadlines, and returns their number. Skips workers that are running, or have another revision. Idempotent. */
+    public int reschedule(List<NewDeadline> deadlines) {
         int rescheduled = 0;
         for (NewDeadline deadline : deadlines) {
             int slot = workers.find(deadline.name());
@@ -143,7 +154,8 @@ final class CallHandler {
         return rescheduled;
     }
 
-    int control(UUID command, WorkerSelection selection, Control action, long now) {
+    /** Runs, pauses or resumes the selected workers, and returns their number. Idempotent for each command id. */
+    public int control(UUID command, WorkerSelection selection, Control action, long now) {
         Integer earlierAnswer = roster.processedCommands().answerTo(command);
         if (earlierAnswer != null) {
             return earlierAnswer;

@@ -23,17 +23,20 @@ public final class OutboxHandler {
         this.changes = changes;
     }
 
-    /** See {@link WorkerRoster#applyOutboxRow}. */
-    boolean apply(OutboxReceipt row, Mark from, BooleanSupplier change, boolean isFollowed, long now) {
-        return apply(row, from, change, isFollowed, true, now);
-    }
-
     /** Whether this replica has applied a row that no save has deleted yet. */
     public boolean hasApplied(OutboxReceipt row) {
         return changes.log().hasReceipt(row);
     }
 
-    /** Like {@link WorkerRoster#applyOutboxRow}. A row that waits for room must not hold its worker, whose turns may make that room. */
+    /**
+     * Applies a row of the outbox at most once. Returns true if the row is applied now or was applied before.
+     *
+     * @param from the {@linkplain SaveLog#storedMark stored mark} before the row was read. If the mark has moved, the row is
+     *     refused, because that save may have deleted the row and its receipt
+     * @param change applies the row, or returns false if the row must wait
+     * @param isFollowed whether the outbox has a later row of this name, for which the next turn must wait
+     * @param holdsWhileWaiting false for a row that waits for room, because the turns of its worker may make that room
+     */
     public boolean apply(
             OutboxReceipt row,
             Mark from,
@@ -58,7 +61,8 @@ public final class OutboxHandler {
         return isApplied;
     }
 
-    void holdAfterLoad(String name) {
+    /** Holds the turn of a worker that was just loaded until its rows of the outbox are applied, because they may terminate it. */
+    public void holdAfterLoad(String name) {
         hold(name, UNTIL_FIRST_EXCHANGE);
     }
 

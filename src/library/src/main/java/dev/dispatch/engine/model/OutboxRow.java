@@ -23,11 +23,6 @@ public record OutboxRow(
         @Nullable NewWorker worker,
         @Nullable Message message) {
 
-    public OutboxRow(
-            long id, RosterId roster, Operation operation, long createdAt, String name, @Nullable NewWorker worker) {
-        this(id, roster, operation, createdAt, name, worker, null);
-    }
-
     public WorkerId workerId() {
         return new WorkerId(roster, name);
     }

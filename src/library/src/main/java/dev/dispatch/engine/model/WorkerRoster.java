@@ -2,10 +2,8 @@ package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.Exchange.Answer;
 import dev.dispatch.engine.model.Exchange.Watcher;
-import dev.dispatch.engine.model.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.mailbox.MailCount;
-import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterSnapshot;
 import dev.dispatch.grid.roster.Tombstone;
@@ -14,8 +12,6 @@ import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The roster of an application's workers. It hands out each turn to one instance, and commits the result. At most one attempt
  * runs for a name at a time, even if the worker is terminated and enlisted again.
  *
- * <p>This class is the facade for commands and queries. Its parts do the work:
+ * <p>This class joins the parts that do the work:
  *
  * <ul>
  *   <li>{@link WorkerLifecycle} is the state machine of a worker. Read it first.
@@ -145,48 +141,8 @@ public final class WorkerRoster extends Roster {
     @Override
     protected void onCommand(long now) {}
 
-    /** Enlists the workers whose names are free, and returns their number. Idempotent for each command id. */
-    public int enlist(UUID command, NewWorkers batch, long now) {
-        return calls.enlist(command, batch, now);
-    }
-
-    /**
-     * Replaces the state of a worker between two turns, by compare-and-set. Idempotent for each command id.
-     *
-     * @param enlistedAt identifies the worker that the caller has read, among workers of the same name
-     * @param revision the {@link WorkerEntry#revision} that the caller has read
-     * @param isEqual whether the new state equals the present one, even if their bytes differ; the turn then keeps its id
-     */
-    public UpdateResult update(
-            UUID command,
-            String name,
-            long enlistedAt,
-            long revision,
-            byte[] state,
-            boolean isEqual,
-            Deadline next,
-            long now) {
-        return calls.update(command, name, enlistedAt, revision, state, isEqual, next, now);
-    }
-
-    /** Has the effects of an {@link #update} that meets a conflict, even if this copy sees none. */
-    public UpdateResult refuseUpdate(UUID command, String name, long enlistedAt, long revision, long now) {
-        return calls.refuseUpdate(command, name, enlistedAt, revision, now);
-    }
-
-    /** Sets new deadlines, and returns their number. Skips workers that are running, or have another revision. Idempotent. */
-    public int reschedule(List<NewDeadline> deadlines) {
-        return calls.reschedule(deadlines);
-    }
-
-    /** Runs, pauses or resumes the selected workers, and returns their number. Idempotent for each command id. */
-    public int control(UUID command, WorkerSelection selection, Control action, long now) {
-        return calls.control(command, selection, action, now);
-    }
-
-    /** Runs a command whose caller waits for the store. A turn that would see a state from this command waits too. */
-    public int runAwaited(IntSupplier command) {
-        return calls.runAwaited(command);
+    public CallHandler calls() {
+        return calls;
     }
 
     @Override
@@ -252,23 +208,6 @@ public final class WorkerRoster extends Roster {
 
     public OutboxHandler outbox() {
         return outbox;
-    }
-
-    /**
-     * Applies a row of the outbox at most once. Returns true if the row is applied now or was applied before.
-     *
-     * @param from the {@linkplain SaveLog#storedMark stored mark} before the row was read. If the mark has moved, the row is
-     *     refused, because that save may have deleted the row and its receipt
-     * @param change applies the row, or returns false if the row must wait
-     * @param isFollowed whether the outbox has a later row of this name, for which the next turn must wait
-     */
-    public boolean applyOutboxRow(OutboxReceipt row, Mark from, BooleanSupplier change, boolean isFollowed, long now) {
-        return outbox.apply(row, from, change, isFollowed, now);
-    }
-
-    /** Holds the turn of a worker that was just loaded until its rows of the outbox are applied, because they may terminate it. */
-    public void holdForOutbox(String name) {
-        outbox.holdAfterLoad(name);
     }
 
     // The store

@@ -65,7 +65,7 @@ final class WorkerRowLoader {
                     Map<RosterId, WorkerRoster> filled = new TreeMap<>();
                     complete.forEach(id -> filled.put(id, rosters.apply(id)));
                     filled.forEach(
-                            (id, roster) -> held.getOrDefault(id, Set.of()).forEach(roster::holdForOutbox));
+                            (id, roster) -> held.getOrDefault(id, Set.of()).forEach(roster.outbox()::holdAfterLoad));
                     receiver.accept(filled);
                 });
     }

@@ -34,7 +34,7 @@ import org.springframework.util.ErrorHandler;
  * <p>One thread runs all {@linkplain #step steps}, and sleeps in between until a deadline or an event. Any thread may call the other methods that
  * are not private. Durations use {@code Math.abs}, because the wall clock can step back.
  */
-final class TurnLoop<S> {
+public final class TurnLoop<S> {
     private static final long RECHECK_MILLIS = 20;
 
     /** No answer counts while the permit is pending, so a stopping instance repeats its deliveries only at this interval. */
@@ -354,13 +354,14 @@ final class TurnLoop<S> {
         events.simulate(stepSoon);
     }
 
-    // The life cycle, in its order. TurnLoopLifecycle documents these methods
+    // The life cycle, in its order
 
     void start() {
         events.start();
     }
 
-    void answerCallsOnly() {
+    /** Handles only the mailboxes in which a {@code call} waits. For the time before {@link #takeTurns}, and after the turns have ended. */
+    public void answerCallsOnly() {
         events.execute(() -> {
             hasBean = true;
             isApplicationReady = false;
@@ -378,11 +379,16 @@ final class TurnLoop<S> {
         });
     }
 
-    void beginStop() {
+    /**
+     * Notes that the application has begun to stop. Turns go on, but may now fail because their beans have stopped. Such a failure does not count,
+     * and the next owner repeats the turn.
+     */
+    public void beginStop() {
         events.execute(() -> isStopping = true);
     }
 
-    void endTurns() {
+    /** Begins no more turns. Running turns go on, and their results are still delivered. */
+    public void endTurns() {
         events.execute(() -> {
             isEndingTurns = true;
             links.forEach(RosterLink::flush);
@@ -390,18 +396,21 @@ final class TurnLoop<S> {
         });
     }
 
-    void interruptTurns() {
+    /** Interrupts the turns that still run, because this instance stops. */
+    public void interruptTurns() {
         events.execute(() -> {
             hasStopTimedOut = true; // the rosters learn it, so a turn that ignores its interrupt counts as no crash
             interrupt("Interrupted, as its instance stopped");
         });
     }
 
-    boolean haveTurnsEnded() {
+    /** Whether, after {@link #endTurns}, all turns have ended, and their rosters have the results. */
+    public boolean haveTurnsEnded() {
         return haveTurnsEnded;
     }
 
-    boolean isIdle() {
+    /** Whether this instance owns no rosters, and has delivered the results of all its turns. */
+    public boolean isIdle() {
         return isIdle;
     }
 

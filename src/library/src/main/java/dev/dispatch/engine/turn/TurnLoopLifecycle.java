@@ -109,9 +109,8 @@ public final class TurnLoopLifecycle<S> {
         loop.start();
     }
 
-    /** Handles only the mailboxes in which a {@code call} waits. For the time before {@link #takeTurns}, and after the turns have ended. */
-    public void answerCallsOnly() {
-        loop.answerCallsOnly();
+    public TurnLoop<S> loop() {
+        return loop;
     }
 
     /**
@@ -134,34 +133,6 @@ public final class TurnLoopLifecycle<S> {
     /** See {@link KindMetrics#lateness}. */
     public Duration lateness() {
         return metrics.lateness();
-    }
-
-    /**
-     * Notes that the application has begun to stop. Turns go on, but may now fail because their beans have stopped. Such a failure does not count,
-     * and the next owner repeats the turn.
-     */
-    public void beginStop() {
-        loop.beginStop();
-    }
-
-    /** Begins no more turns. Running turns go on, and their results are still delivered. */
-    public void endTurns() {
-        loop.endTurns();
-    }
-
-    /** Interrupts the turns that still run, because this instance stops. */
-    public void interruptTurns() {
-        loop.interruptTurns();
-    }
-
-    /** Whether, after {@link #endTurns}, all turns have ended, and their rosters have the results. */
-    public boolean haveTurnsEnded() {
-        return loop.haveTurnsEnded();
-    }
-
-    /** Whether this instance owns no rosters, and has delivered the results of all its turns. */
-    public boolean isIdle() {
-        return loop.isIdle();
     }
 
     /** Ends the thread of the loop, and each thread of turns as soon as it is idle. */

@@ -88,7 +88,7 @@ class MailboxTests {
     private void end(WorkerEntry entry, Outcome outcome) {
         WorkerEntry.Attempt attempt = entry.runningAttempt();
         String text = Objects.requireNonNull(attempt.message()).message().type();
-        OutboxRow row = new OutboxRow(0, new RosterId("others", 0), OutboxRow.Operation.RUN, now, "Bob", null);
+        OutboxRow row = new OutboxRow(0, new RosterId("others", 0), OutboxRow.Operation.RUN, now, "Bob", null, null);
         TurnEffects effects = new TurnEffects(
                 List.of(new FollowUp(UUID.randomUUID(), "Ada", row)), new UsedKey("Ada", text, now + 60_000), ADA);
         byte[] state = (new String(entry.state(), UTF_8) + text).getBytes(UTF_8);
@@ -221,7 +221,7 @@ class MailboxTests {
         send("a");
         Mark from = roster.saveLog().storedMark();
         for (long id : new long[] {1, 2, 1}) {
-            roster.applyOutboxRow(new OutboxReceipt("Ada", id, now), from, () -> true, id == 1, now);
+            roster.outbox().apply(new OutboxReceipt("Ada", id, now), from, () -> true, id == 1, true, now);
         }
 
         assertThat(exchange(1)).hasSize(1);
@@ -241,7 +241,7 @@ class MailboxTests {
     @Test
     void enlistedWorkerTakesOverTheMailboxOfAFinishedOne() {
         finishBefore("repeat");
-        roster.enlist(UUID.randomUUID(), NewWorkers.of(List.of(ADA)), now);
+        roster.calls().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ADA)), now);
         assertThat(roster.messages().awaitingSuccessor()).isEmpty();
         end(begin(), Outcome.DUPLICATE);
 
@@ -261,9 +261,9 @@ class MailboxTests {
     @Test
     void messageWaitsOnlyForItsOwnSave() {
         useStore();
-        roster.runAwaited(() -> send("a"));
+        roster.calls().runAwaited(() -> send("a"));
         RosterCheckpoint first = checkpoint();
-        roster.runAwaited(() -> send("b"));
+        roster.calls().runAwaited(() -> send("b"));
         assertThat(exchange(1)).isEmpty();
 
         commit(first);
@@ -341,7 +341,7 @@ class MailboxTests {
         send("a");
         now += 5_000;
 
-        roster.update(UUID.randomUUID(), "Ada", enlistedAt, -1, new byte[0], false, NEVER, now);
+        roster.calls().update(UUID.randomUUID(), "Ada", enlistedAt, -1, new byte[0], false, NEVER, now);
 
         assertThat(exchange(1)).hasSize(1);
     }
@@ -400,7 +400,7 @@ class MailboxTests {
                         KeyCheck.NONE,
                         10,
                         ahead);
-        roster.update(UUID.randomUUID(), "Ada", ahead, -1, new byte[0], false, NEVER, ahead);
+        roster.calls().update(UUID.randomUUID(), "Ada", ahead, -1, new byte[0], false, NEVER, ahead);
 
         assertThat(exchange(1)).isEmpty();
         now += 1_000;
@@ -411,7 +411,7 @@ class MailboxTests {
     void runDuringAMessageMakesTheTurnDue() {
         send("a");
         WorkerEntry running = begin();
-        roster.control(UUID.randomUUID(), WorkerSelection.matching(""), WorkerRoster.Control.RUN, now);
+        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching(""), WorkerRoster.Control.RUN, now);
         end(running, Outcome.COMPLETED);
 
         assertThat(begin().isReceiving()).isFalse();
@@ -423,7 +423,7 @@ class MailboxTests {
         send("a");
         WorkerEntry running = begin();
         if (enlists) {
-            roster.enlist(UUID.randomUUID(), NewWorkers.of(List.of(ADA)), now);
+            roster.calls().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ADA)), now);
         }
 
         end(running, Outcome.DUPLICATE);

@@ -18,12 +18,13 @@ class SaveLogTests {
     private final WorkerRoster owner = WorkerRoster.stored(new Mark(7, 7), 1);
 
     private static void enlist(WorkerRoster roster, String... names) {
-        roster.enlist(
-                UUID.randomUUID(),
-                NewWorkers.of(Stream.of(names)
-                        .map(name -> new NewWorker(name, new byte[] {1}, WorkerEntry.Deadline.planned(1, 1)))
-                        .toList()),
-                1);
+        roster.calls()
+                .enlist(
+                        UUID.randomUUID(),
+                        NewWorkers.of(Stream.of(names)
+                                .map(name -> new NewWorker(name, new byte[] {1}, WorkerEntry.Deadline.planned(1, 1)))
+                                .toList()),
+                        1);
     }
 
     private static RosterCheckpoint checkpoint(WorkerRoster roster) {

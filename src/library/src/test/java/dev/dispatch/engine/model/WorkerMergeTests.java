@@ -21,17 +21,27 @@ class WorkerMergeTests {
 
     private static WorkerRoster withAda() {
         WorkerRoster roster = new WorkerRoster();
-        roster.enlist(
-                new UUID(0, 1),
-                NewWorkers.of(List.of(new NewWorker("Ada", new byte[] {1}, Deadline.planned(NOW, 1)))),
-                NOW);
+        roster.calls()
+                .enlist(
+                        new UUID(0, 1),
+                        NewWorkers.of(List.of(new NewWorker("Ada", new byte[] {1}, Deadline.planned(NOW, 1)))),
+                        NOW);
         return roster;
     }
 
     @Test
     void orderOfAMergeIsIrrelevantAtEqualVersions() {
         WorkerRoster held = withAda();
-        held.update(new UUID(0, 2), "Ada", NOW, 0, new byte[0], false, Deadline.planned(NOW, 1), NOW); // is outdated
+        held.calls()
+                .update(
+                        new UUID(0, 2),
+                        "Ada",
+                        NOW,
+                        0,
+                        new byte[0],
+                        false,
+                        Deadline.planned(NOW, 1),
+                        NOW); // is outdated
 
         assertThat(Roster.merge(held, withAda()).nextDueAt())
                 .isEqualTo(Roster.merge(withAda(), held).nextDueAt());
@@ -62,7 +72,7 @@ class WorkerMergeTests {
     private static void enlist(WorkerRoster roster, Stream<String> names, long now) {
         List<NewWorker> workers = names.map(name -> new NewWorker(name, new byte[] {1}, Deadline.planned(now, 1)))
                 .toList();
-        roster.enlist(UUID.randomUUID(), NewWorkers.of(workers), now);
+        roster.calls().enlist(UUID.randomUUID(), NewWorkers.of(workers), now);
     }
 
     private static Stream<String> names(String prefix, int count) {

@@ -79,7 +79,7 @@ class WorkerRosterTests {
         List<NewWorker> workers = Arrays.stream(names)
                 .map(name -> new NewWorker(name, state("new"), due(now)))
                 .toList();
-        assertThat(roster.enlist(UUID.randomUUID(), NewWorkers.of(workers), now))
+        assertThat(roster.calls().enlist(UUID.randomUUID(), NewWorkers.of(workers), now))
                 .isEqualTo(names.length);
     }
 
@@ -149,12 +149,16 @@ class WorkerRosterTests {
     }
 
     private void enlistTraced(String name, String trace) {
-        roster.enlist(
-                UUID.randomUUID(), NewWorkers.of(List.of(new NewWorker(name, state("new"), due(now), trace))), now);
+        roster.calls()
+                .enlist(
+                        UUID.randomUUID(),
+                        NewWorkers.of(List.of(new NewWorker(name, state("new"), due(now), trace))),
+                        now);
     }
 
     private void enlistDueAt(String name, long at) {
-        roster.enlist(UUID.randomUUID(), NewWorkers.of(List.of(new NewWorker(name, state("new"), due(at)))), now);
+        roster.calls()
+                .enlist(UUID.randomUUID(), NewWorkers.of(List.of(new NewWorker(name, state("new"), due(at)))), now);
     }
 
     @Test
@@ -204,9 +208,10 @@ class WorkerRosterTests {
         List<Activity.Minute> before =
                 RosterOverview.minutes(List.of(roster.overview(now)), now).subList(0, 59);
 
-        roster.control(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), WorkerRoster.Control.RUN, now);
+        roster.calls().control(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), WorkerRoster.Control.RUN, now);
         roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), now);
-        roster.update(UUID.randomUUID(), "Cid", 1_000, entry("Cid").revision(), state("x"), false, due(now), now);
+        roster.calls()
+                .update(UUID.randomUUID(), "Cid", 1_000, entry("Cid").revision(), state("x"), false, due(now), now);
 
         assertThat(roster.overview(now).overdue()).isZero();
         assertThat(RosterOverview.minutes(List.of(roster.overview(now)), now)).containsAll(before);
@@ -242,7 +247,7 @@ class WorkerRosterTests {
         enlistDueAt("Bob", 6_000);
         enlistDueAt("Cyd", 4_000);
         enlistDueAt("Dan", 4_000);
-        roster.control(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), WorkerRoster.Control.RUN, now);
+        roster.calls().control(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), WorkerRoster.Control.RUN, now);
 
         assertThat(heard).containsExactly(4_000L, now);
     }
@@ -287,7 +292,7 @@ class WorkerRosterTests {
         enlist("Ada");
         long enlistedAt = now;
         for (; now <= enlistedAt + 2_100; now += 100) {
-            roster.update(UUID.randomUUID(), "Ada", enlistedAt, -1, state("late"), false, due(now), now);
+            roster.calls().update(UUID.randomUUID(), "Ada", enlistedAt, -1, state("late"), false, due(now), now);
         }
 
         assertThat(exchange(GOTHAM, 10, List.of()).due()).hasSize(1);
@@ -315,16 +320,28 @@ class WorkerRosterTests {
     void loadedWorkerWaitsForItsLastRowOfTheOutboxHoweverLateTurnsBegin() {
         load();
         enlist("Ada");
-        roster.holdForOutbox("Ada");
+        roster.outbox().holdAfterLoad("Ada");
         now += 3_600_000;
 
         assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
-        assertThat(roster.applyOutboxRow(
-                        new OutboxReceipt("Ada", 1, 0), roster.saveLog().storedMark(), () -> true, true, now))
+        assertThat(roster.outbox()
+                        .apply(
+                                new OutboxReceipt("Ada", 1, 0),
+                                roster.saveLog().storedMark(),
+                                () -> true,
+                                true,
+                                true,
+                                now))
                 .isTrue();
         assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
-        assertThat(roster.applyOutboxRow(
-                        new OutboxReceipt("Ada", 2, 0), roster.saveLog().storedMark(), () -> true, false, now))
+        assertThat(roster.outbox()
+                        .apply(
+                                new OutboxReceipt("Ada", 2, 0),
+                                roster.saveLog().storedMark(),
+                                () -> true,
+                                false,
+                                true,
+                                now))
                 .isTrue();
         begin(GOTHAM);
     }
@@ -336,7 +353,7 @@ class WorkerRosterTests {
         OutboxReceipt row = new OutboxReceipt("Ada", 1, 0);
         AtomicInteger applied = new AtomicInteger();
         Mark read = roster.saveLog().storedMark();
-        Runnable apply = () -> roster.applyOutboxRow(row, read, () -> applied.incrementAndGet() > 0, false, now);
+        Runnable apply = () -> roster.outbox().apply(row, read, () -> applied.incrementAndGet() > 0, false, true, now);
 
         apply.run();
         apply.run();
@@ -450,7 +467,7 @@ class WorkerRosterTests {
         assertThat(Objects.requireNonNull(entry("Killer").failure()).message())
                 .isEqualTo("Paused, as an instance ended or ran out of memory during this turn, 3 times in a row");
 
-        roster.control(UUID.randomUUID(), WorkerSelection.matching(""), Control.RESUME, now);
+        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching(""), Control.RESUME, now);
         begin(GOTHAM);
     }
 
@@ -477,26 +494,27 @@ class WorkerRosterTests {
         long token = begin(GOTHAM);
         UUID command = UUID.randomUUID();
         WorkerRoster tasks = roster;
-        assertThat(tasks.update(
-                        UUID.randomUUID(),
-                        "Ada",
-                        1_000,
-                        entry("Ada").revision(),
-                        state("updated"),
-                        false,
-                        due(now),
-                        now))
+        assertThat(tasks.calls()
+                        .update(
+                                UUID.randomUUID(),
+                                "Ada",
+                                1_000,
+                                entry("Ada").revision(),
+                                state("updated"),
+                                false,
+                                due(now),
+                                now))
                 .isEqualTo(UpdateResult.BUSY);
         long before = entry("Ada").revision();
         assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", now)))
                         .due())
                 .as("the update has a second")
                 .isEmpty();
-        assertThat(tasks.update(command, "Ada", 1_000, before, state("updated"), false, due(now), now))
+        assertThat(tasks.calls().update(command, "Ada", 1_000, before, state("updated"), false, due(now), now))
                 .isEqualTo(UpdateResult.OUTDATED);
         long version = entry("Ada").revision();
         for (int repeated = 0; repeated < 2; repeated++) {
-            assertThat(tasks.update(command, "Ada", 1_000, version, state("updated"), false, due(now), now))
+            assertThat(tasks.calls().update(command, "Ada", 1_000, version, state("updated"), false, due(now), now))
                     .isEqualTo(UpdateResult.MADE);
         }
         assertThat(stateOf("Ada")).isEqualTo("updated");
@@ -510,7 +528,7 @@ class WorkerRosterTests {
         UUID command = UUID.randomUUID();
         long revision = entry("Ada").revision();
         Function<UUID, UpdateResult> update =
-                id -> roster.update(id, "Ada", 1_000, revision, state("updated"), false, due(now), now);
+                id -> roster.calls().update(id, "Ada", 1_000, revision, state("updated"), false, due(now), now);
         assertThat(update.apply(command)).isEqualTo(UpdateResult.BUSY);
 
         exchange(GOTHAM, 0, List.of());
@@ -524,7 +542,8 @@ class WorkerRosterTests {
         enlist("Ada");
         long ofOtherSide =
                 new WorkerEntry(state("other"), due(now), entry("Ada").version()).revision();
-        assertThat(roster.update(UUID.randomUUID(), "Ada", 1_000, ofOtherSide, state("updated"), false, due(now), now))
+        assertThat(roster.calls()
+                        .update(UUID.randomUUID(), "Ada", 1_000, ofOtherSide, state("updated"), false, due(now), now))
                 .isEqualTo(UpdateResult.OUTDATED);
     }
 
@@ -532,7 +551,7 @@ class WorkerRosterTests {
     void turnThatIsWantedDuringAnotherFollowsAtOnce() {
         enlist("Ada");
         long token = begin(GOTHAM);
-        roster.control(UUID.randomUUID(), WorkerSelection.matching("ada"), Control.RUN, now);
+        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching("ada"), Control.RUN, now);
         assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", Roster.NEVER)))
                         .due())
                 .hasSize(1);
@@ -576,8 +595,16 @@ class WorkerRosterTests {
     }
 
     private void update(String name, String state) {
-        assertThat(roster.update(
-                        UUID.randomUUID(), name, 1_000, entry(name).revision(), state(state), false, due(now), now))
+        assertThat(roster.calls()
+                        .update(
+                                UUID.randomUUID(),
+                                name,
+                                1_000,
+                                entry(name).revision(),
+                                state(state),
+                                false,
+                                due(now),
+                                now))
                 .isEqualTo(UpdateResult.MADE);
     }
 
@@ -607,7 +634,7 @@ class WorkerRosterTests {
     }
 
     private void awaited(Runnable call) {
-        roster.runAwaited(() -> {
+        roster.calls().runAwaited(() -> {
             call.run();
             return 0;
         });
@@ -646,8 +673,16 @@ class WorkerRosterTests {
         assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
         save();
 
-        assertThat(roster.update(
-                        UUID.randomUUID(), "Ada", 1_000, entry("Ada").revision(), state("x"), false, due(now), now))
+        assertThat(roster.calls()
+                        .update(
+                                UUID.randomUUID(),
+                                "Ada",
+                                1_000,
+                                entry("Ada").revision(),
+                                state("x"),
+                                false,
+                                due(now),
+                                now))
                 .isEqualTo(UpdateResult.OUTDATED);
         begin(GOTHAM);
     }
@@ -776,7 +811,7 @@ class WorkerRosterTests {
     }
 
     private void steer(Control steering) {
-        roster.control(UUID.randomUUID(), WorkerSelection.matching(""), steering, now);
+        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching(""), steering, now);
     }
 
     private void crashTwice() {
@@ -821,7 +856,7 @@ class WorkerRosterTests {
             crashTwice();
         }
         OutboxReceipt put = new OutboxReceipt("Ada", 1, 0);
-        roster.applyOutboxRow(put, roster.saveLog().storedMark(), () -> false, false, now);
+        roster.outbox().apply(put, roster.saveLog().storedMark(), () -> false, false, true, now);
 
         switch (event) {
             case "run" -> steer(Control.RUN);
@@ -831,7 +866,7 @@ class WorkerRosterTests {
         }
 
         assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
-        roster.applyOutboxRow(put, roster.saveLog().storedMark(), () -> true, false, now);
+        roster.outbox().apply(put, roster.saveLog().storedMark(), () -> true, false, true, now);
         begin(GOTHAM);
     }
 }

@@ -193,7 +193,8 @@ class ApplicationDatabaseTests {
                 1,
                 name,
                 new NewWorker(
-                        name, "\"🦸\"".getBytes(StandardCharsets.UTF_8), WorkerEntry.Deadline.planned(2, 3), "trace"));
+                        name, "\"🦸\"".getBytes(StandardCharsets.UTF_8), WorkerEntry.Deadline.planned(2, 3), "trace"),
+                null);
         Supplier<List<PendingRow>> rows = () -> new OutboxTable(table.database())
                 .readNewest(Set.of(SITES), 9, false)
                 .rows();

@@ -271,7 +271,7 @@ class ApplicationPoolTests {
             table.open();
             OutboxInserter outbox = new OutboxInserter(table.database(), pool);
             RosterId sites = new RosterId("sites", 5);
-            OutboxRow row = new OutboxRow(0, sites, OutboxRow.Operation.RUN, 1, "Ada", null);
+            OutboxRow row = new OutboxRow(0, sites, OutboxRow.Operation.RUN, 1, "Ada", null, null);
 
             new TransactionTemplate(new JdbcTransactionManager(pool)).executeWithoutResult(status -> {
                 outbox.add(row);

@@ -206,7 +206,7 @@ class MailStoreTests {
         save(
                 SITES,
                 TestMail.followUps(
-                        List.of(creating, new OutboxRow(0, SITES, OutboxRow.Operation.RUN, 1, "Ada", null))));
+                        List.of(creating, new OutboxRow(0, SITES, OutboxRow.Operation.RUN, 1, "Ada", null, null))));
         new OutboxInserter(table.database(), Objects.requireNonNull(sql.getDataSource()))
                 .add(new OutboxRow(0, SITES, OutboxRow.Operation.SEND, 1, "Ada", null, ODD_MESSAGE));
 

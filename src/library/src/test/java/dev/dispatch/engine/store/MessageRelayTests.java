@@ -139,7 +139,7 @@ class MessageRelayTests {
         for (int page = 0; page < 4; page++) {
             String prefix = "Page " + page + ", row ";
             site.add(numbers(BACKLOG).stream()
-                    .map(number -> new OutboxRow(0, SITES, OutboxRow.Operation.RUN, 1, prefix + number, null))
+                    .map(number -> new OutboxRow(0, SITES, OutboxRow.Operation.RUN, 1, prefix + number, null, null))
                     .toList());
             site.step();
         }

@@ -98,7 +98,8 @@ class QueryPlanTests {
         OutboxInserter outbox = new OutboxInserter(table.database(), session);
         Runnable lookUp = () -> {
             assertThat(table.find(MAILS, "Absent")).isEmpty();
-            assertThat(outbox.addBehindOthers(new OutboxRow(0, MAILS, OutboxRow.Operation.RUN, 1, "Absent", null)))
+            assertThat(outbox.addBehindOthers(
+                            new OutboxRow(0, MAILS, OutboxRow.Operation.RUN, 1, "Absent", null, null)))
                     .isFalse();
         };
         sql.execute("VACUUM ANALYZE dispatch_outbox, dispatch_workers");

@@ -115,7 +115,7 @@ class ReadReplicaTests {
     }
 
     private static OutboxRow run(String name) {
-        return new OutboxRow(0, ITEMS, OutboxRow.Operation.RUN, 1, name, null);
+        return new OutboxRow(0, ITEMS, OutboxRow.Operation.RUN, 1, name, null, null);
     }
 
     /** The replica lacks the tables, so each read that reaches it fails. */

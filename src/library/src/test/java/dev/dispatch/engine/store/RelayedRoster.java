@@ -70,7 +70,7 @@ final class RelayedRoster implements OutboxRelay.Kind {
     }
 
     void add(OutboxRow.Operation operation, String name) {
-        add(List.of(new OutboxRow(0, SITES, operation, 1, name, null)));
+        add(List.of(new OutboxRow(0, SITES, operation, 1, name, null, null)));
     }
 
     /** Adds messages with the numbers from 0. */

@@ -142,7 +142,7 @@ class SearchPathTests {
             DataSource pool = new SingleConnectionDataSource(connection, true);
             WorkerTable table = stores.opened(pool);
             OutboxInserter outbox = new OutboxInserter(table.database(), pool);
-            OutboxRow row = new OutboxRow(0, OpenStores.SITES, OutboxRow.Operation.RUN, 1, "Ada", null);
+            OutboxRow row = new OutboxRow(0, OpenStores.SITES, OutboxRow.Operation.RUN, 1, "Ada", null, null);
             sql(url).execute("CREATE SCHEMA " + tenant);
             new JdbcTemplate(pool).execute(switchTo + " " + tenant);
 

@@ -75,7 +75,7 @@ public abstract class SimulatedTable implements FencedTable {
             read(rows -> rows.mail.messagesOf(id)).forEach(roster.messages()::restore);
             outbox.stream()
                     .filter(row -> row.roster().equals(id) && row.message() == null)
-                    .forEach(row -> roster.holdForOutbox(row.receipt().name()));
+                    .forEach(row -> roster.outbox().holdAfterLoad(row.receipt().name()));
             receiver.accept(Map.of(id, roster));
         });
     }

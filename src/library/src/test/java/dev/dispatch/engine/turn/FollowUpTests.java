@@ -26,7 +26,7 @@ class FollowUpTests {
     private final LoopFixture loop = new LoopFixture();
 
     private static OutboxRow run(String name) {
-        return new OutboxRow(0, new RosterId("mails", 0), OutboxRow.Operation.RUN, 0, name, null);
+        return new OutboxRow(0, new RosterId("mails", 0), OutboxRow.Operation.RUN, 0, name, null, null);
     }
 
     private List<String> targets() {
@@ -113,7 +113,7 @@ class FollowUpTests {
     void followUpsAreBoundedInBytesAndInNumber(int fitting) {
         NewWorker worker =
                 new NewWorker("Bob", new byte[fitting == 16 ? 1 << 20 : 1], WorkerEntry.Deadline.planned(0, 1));
-        OutboxRow row = new OutboxRow(0, new RosterId("mails", 0), OutboxRow.Operation.ENLIST, 0, "Bob", worker);
+        OutboxRow row = new OutboxRow(0, new RosterId("mails", 0), OutboxRow.Operation.ENLIST, 0, "Bob", worker, null);
         TurnRequests requests = new TurnRequests();
         for (int i = 0; i < fitting; i++) {
             requests.addFollowUp(row);

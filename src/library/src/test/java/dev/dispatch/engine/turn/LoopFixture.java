@@ -181,10 +181,11 @@ final class LoopFixture {
     }
 
     void enlist(String name) {
-        roster.enlist(
-                UUID.randomUUID(),
-                NewWorkers.of(List.of(Objects.requireNonNull(kind().initialWorker(name, now)))),
-                now);
+        roster.calls()
+                .enlist(
+                        UUID.randomUUID(),
+                        NewWorkers.of(List.of(Objects.requireNonNull(kind().initialWorker(name, now)))),
+                        now);
     }
 
     void send(String text) {

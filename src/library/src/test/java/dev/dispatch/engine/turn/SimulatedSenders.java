@@ -208,7 +208,7 @@ final class SimulatedSenders {
         RosterId roster = new RosterId(SimulatedWorkers.KIND, world.key(name));
         long now = instance.clock.millis();
         return message == null
-                ? new OutboxRow(id, roster, OutboxRow.Operation.TERMINATE, now, name, null)
+                ? new OutboxRow(id, roster, OutboxRow.Operation.TERMINATE, now, name, null, null)
                 : new OutboxRow(
                         id,
                         roster,

@@ -89,7 +89,7 @@ final class SimulatedTransactions {
                     row.name(),
                     state,
                     WorkerEntry.Deadline.chosen(Roster.NEVER, small.next().schedule()));
-            commit(new OutboxRow(row.id(), row.roster(), row.operation(), row.createdAt(), row.name(), large));
+            commit(new OutboxRow(row.id(), row.roster(), row.operation(), row.createdAt(), row.name(), large, null));
         }
     }
 
@@ -110,7 +110,8 @@ final class SimulatedTransactions {
                 operation,
                 time.now(),
                 name,
-                new NewWorker(name, state, new Once().afterEnlistment(time.now(), 0)));
+                new NewWorker(name, state, new Once().afterEnlistment(time.now(), 0)),
+                null);
     }
 
     private void commit(OutboxRow row) {

@@ -140,7 +140,7 @@ class TurnLoopTests {
         List<NewWorker> due = IntStream.range(0, workers)
                 .mapToObj(number -> new NewWorker("Site " + number, "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1)))
                 .toList();
-        roster.enlist(UUID.randomUUID(), NewWorkers.of(due), 0);
+        roster.calls().enlist(UUID.randomUUID(), NewWorkers.of(due), 0);
         when(client.instances().self().id()).thenReturn(PROCESS);
         when(client.rosters().exchange(eq(7), any(), any()))
                 .then(call ->
@@ -196,7 +196,7 @@ class TurnLoopTests {
         loop.simulate(() -> isWoken.set(true));
 
         NewWorker due = new NewWorker("Site", "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1));
-        roster.enlist(UUID.randomUUID(), NewWorkers.of(List.of(due)), 0);
+        roster.calls().enlist(UUID.randomUUID(), NewWorkers.of(List.of(due)), 0);
         while (isWoken.getAndSet(false)) {
             loop.step();
         }
@@ -463,7 +463,7 @@ class TurnLoopTests {
                 .when(rosters)
                 .exchange(eq(7), any(), any());
 
-        roster.control(UUID.randomUUID(), WorkerSelection.matching("Site 0"), WorkerRoster.Control.PAUSE, 1);
+        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching("Site 0"), WorkerRoster.Control.PAUSE, 1);
         roster.terminate(UUID.randomUUID(), WorkerSelection.matching("Site 1"), 1);
         if (!stays) {
             when(rosters.own()).thenReturn(fateOfRoster.equals("moves away") ? Set.of() : Set.of(7));

@@ -138,17 +138,19 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
                     enlist(roster, followUp);
                 }
                 case ENLIST -> enlist(roster, followUp);
-                case RUN -> roster.control(followUp.id(), target, WorkerRoster.Control.RUN, now);
+                case RUN -> roster.calls().control(followUp.id(), target, WorkerRoster.Control.RUN, now);
                 case TERMINATE -> roster.terminate(followUp.id(), target, now);
             }
             return true;
         }
 
         private void enlist(WorkerRoster roster, FollowUp followUp) {
-            roster.enlist(
-                    followUp.id(),
-                    NewWorkers.of(List.of(Objects.requireNonNull(followUp.row().worker()))),
-                    now);
+            roster.calls()
+                    .enlist(
+                            followUp.id(),
+                            NewWorkers.of(List.of(
+                                    Objects.requireNonNull(followUp.row().worker()))),
+                            now);
         }
 
         /** A backup that has missed a change must still apply just what the owner has applied. */

@@ -3,6 +3,7 @@ package dev.dispatch.engine.cluster.protocol;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.model.Exchange;
 import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.NewDeadline;
@@ -33,11 +34,11 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         return run((WorkerRoster) roster);
     }
 
-    /** See {@link WorkerRoster#runAwaited}. */
+    /** See {@link CallHandler#runAwaited}. */
     record Awaited(RosterCommand<Integer> command) implements WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.runAwaited(() -> command.run(roster));
+            return roster.calls().runAwaited(() -> command.run(roster));
         }
 
         @Override
@@ -78,7 +79,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
 
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.enlist(command, workers, now);
+            return roster.calls().enlist(command, workers, now);
         }
 
         @Override
@@ -89,7 +90,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
     }
 
-    /** Replaces the state of a worker; see {@link WorkerRoster#update}. */
+    /** Replaces the state of a worker; see {@link CallHandler#update}. */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
     record UpdateWorker(
             UUID command,
@@ -112,7 +113,8 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         /** Answers the ordinal of the {@link WorkerRoster.UpdateResult}. */
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.update(
+            return roster.calls()
+                    .update(
                             command,
                             name,
                             enlistedAt,
@@ -148,16 +150,18 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
             implements WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.refuseUpdate(command, name, enlistedAt, revision, now).ordinal();
+            return roster.calls()
+                    .refuseUpdate(command, name, enlistedAt, revision, now)
+                    .ordinal();
         }
     }
 
-    /** See {@link WorkerRoster#reschedule}. */
+    /** See {@link CallHandler#reschedule}. */
     record RescheduleWorkers(List<NewDeadline> deadlines) implements WorkerCommand<Integer> {
 
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.reschedule(deadlines);
+            return roster.calls().reschedule(deadlines);
         }
     }
 
@@ -201,7 +205,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
 
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.control(command, selection, steering, now);
+            return roster.calls().control(command, selection, steering, now);
         }
 
         @Override

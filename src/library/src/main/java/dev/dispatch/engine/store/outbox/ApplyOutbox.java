@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies rows of the outbox, and answers the ordinal of a {@link Result} for each. Their receipts deduplicate the rows; see {@link
- * WorkerRoster#applyOutboxRow}.
+ * OutboxHandler#apply}.
  *
  * @param limit of a mailbox
  */
@@ -114,14 +114,15 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
                 return replacement == null ? enlist(roster, row) : !replacement.isConflict(replacement.run(roster));
             }
             case ENLIST -> enlist(roster, row);
-            case RUN -> roster.control(NO_ID, WorkerSelection.named(List.of(name)), WorkerRoster.Control.RUN, now);
+            case RUN ->
+                roster.calls().control(NO_ID, WorkerSelection.named(List.of(name)), WorkerRoster.Control.RUN, now);
             case TERMINATE -> roster.terminate(NO_ID, WorkerSelection.named(List.of(name)), now);
         }
         return true;
     }
 
     private static boolean enlist(WorkerRoster roster, PendingRow row) {
-        return roster.enlist(NO_ID, NewWorkers.of(List.of(row.worker())), row.enlistAt()) > 0;
+        return roster.calls().enlist(NO_ID, NewWorkers.of(List.of(row.worker())), row.enlistAt()) > 0;
     }
 
     /** Neither a full mailbox nor a full heap may delay a terminate, which would turn the message into a dead letter anyway. */
