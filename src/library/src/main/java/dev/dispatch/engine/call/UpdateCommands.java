@@ -84,9 +84,7 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
                 WorkerEntry.of(worker).revision(),
                 json,
                 isEqual,
-                next.at(),
-                next.schedule(),
-                next.plannedAt(),
+                next,
                 clock.millis());
     }
 }

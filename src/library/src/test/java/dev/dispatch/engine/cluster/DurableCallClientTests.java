@@ -162,9 +162,7 @@ class DurableCallClientTests {
                 WorkerEntry.of(read).revision(),
                 new byte[] {'2'},
                 false,
-                5,
-                1,
-                5,
+                new WorkerEntry.Deadline(5, 1, 5),
                 2);
     }
 

@@ -193,9 +193,7 @@ enum PlantedBug {
                 worker == null ? 0 : WorkerEntry.of(worker).revision(),
                 update.state(),
                 update.isEqual(),
-                update.nextTurnAt(),
-                update.schedule(),
-                update.plannedAt(),
+                update.next(),
                 update.now());
     }
 

@@ -99,30 +99,19 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
             long revision,
             byte[] state,
             boolean isEqual,
-            long nextTurnAt,
-            long schedule,
-            long plannedAt,
+            Deadline next,
             long now)
             implements WorkerCommand<Integer> {
         @Override
         public UpdateWorker at(long ownerTime) {
-            return new UpdateWorker(
-                    command, name, enlistedAt, revision, state, isEqual, nextTurnAt, schedule, plannedAt, ownerTime);
+            return new UpdateWorker(command, name, enlistedAt, revision, state, isEqual, next, ownerTime);
         }
 
         /** Answers the ordinal of the {@link WorkerRoster.UpdateResult}. */
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.calls()
-                    .update(
-                            command,
-                            name,
-                            enlistedAt,
-                            revision,
-                            state,
-                            isEqual,
-                            new Deadline(nextTurnAt, schedule, plannedAt),
-                            now)
+                    .update(command, name, enlistedAt, revision, state, isEqual, next, now)
                     .ordinal();
         }
 
