@@ -4,6 +4,11 @@ import { kindUrl, post } from "./api.js";
 import { $, $$, reconcile, write } from "./dom.js";
 import { TONES, ago, canHave, capital, count, duration, hasMail, number, workersWith } from "./texts.js";
 
+const SHOW_LEFT_MILLIS = 60_000;
+
+/** When this page has last seen each instance, by its name. */
+const seenAt = new Map();
+
 export function showKinds(kinds) {
   $("#overview").hidden = false;
   $("#overview").classList.toggle("without-mail", !kinds.some(hasMail));
@@ -13,7 +18,7 @@ export function showKinds(kinds) {
     for (const link of $$("[data-status]", row)) {
       const { status } = link.dataset;
       const workers = workersWith(kind, status);
-      const text = status !== "ended" ? number(workers) : kind.keepEndedMillis ? `Up to ${duration(kind.keepEndedMillis)}` : "Not kept";
+      const text = status !== "ended" ? number(workers) : kind.keepEndedMillis ? `Last ${duration(kind.keepEndedMillis)}` : "Not kept";
       link.hidden = !canHave(kind, status);
       link.href = kindUrl(kind.name, { status });
       link.ariaLabel = `${text} ${status || "workers"} in ${kind.name}`;
@@ -37,9 +42,13 @@ function showMail(row, kind) {
   write($(".waiting small", row), kind.oldestMessageAt ? `oldest sent ${ago(kind.oldestMessageAt)}` : "");
 }
 
-/** On each page: why this instance may not act, and which instances cannot use the store. */
+/** On each page: why this instance may not act, which instances have left, and which cannot use the store. */
 export function showWarnings({ instances, warning }) {
   write($("#alone"), warning ?? "", "warning");
+  const now = performance.now();
+  instances.forEach(({ name }) => seenAt.set(name, now));
+  const left = [...seenAt].filter(([, at]) => at < now && now - at < SHOW_LEFT_MILLIS);
+  write($("#left"), left.map(([name]) => `${name} has left the cluster.`).join("\n"), "warning");
   const outages = new Set(instances.map(({ store }) => store?.outage).filter(Boolean));
   const names = (outage) => instances.filter(({ store }) => store?.outage === outage).map(({ name }) => name).join(", ");
   write($("#store-away"), [...outages].map((outage) => `${names(outage)}: ${outage}`).join("\n"), "failure");

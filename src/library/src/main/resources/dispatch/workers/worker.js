@@ -79,7 +79,8 @@ function showDetails(kind, worker) {
   write($("#last-outcome"), lastOutcome(worker), worker.lastOutcome && (worker.lastOutcome.succeeded ? "success" : "failure"));
   write($("#turns").previousElementSibling, kind.recurring ? "Has taken" : "Completed"); // a job also counts the turns that gave up
   write($("#turns"), count(worker.turns, "turn"));
-  write($("#host"), worker.instance ?? "");
+  const { instance, host } = worker;
+  write($("#host"), instance && host && !instance.startsWith(host) ? `${instance}, on the host ${host}` : (instance ?? ""));
   write($("#enlisted"), past(worker.enlistedAt));
 }
 

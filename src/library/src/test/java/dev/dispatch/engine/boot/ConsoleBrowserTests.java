@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
+import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.HttpHeaders;
 
@@ -90,6 +91,10 @@ class ConsoleBrowserTests {
             browser.click(second + "[aria-label^=Resume]");
             browser.awaitText(second + ".condition", "Active");
             assertFitsAPhone(browser);
+
+            String name = others.self().name();
+            SpringApplication.exit(other);
+            browser.awaitText("#left", name + " has left the cluster.");
         }
     }
 
