@@ -64,7 +64,7 @@ public final class CallHandler {
     public int enlist(UUID command, NewWorkers batch, long now) {
         Map<String, NewWorker> byName = new LinkedHashMap<>();
         batch.forEach(worker -> byName.putIfAbsent(worker.name(), worker));
-        planWakeUp(now);
+        deferWakeUp(now);
         int enlisted = roster.enlistAbsent(
                 command,
                 byName.keySet(),
@@ -96,7 +96,7 @@ public final class CallHandler {
         }
         int slot = workers.find(name);
         WorkerEntry entry = workers.entry(slot);
-        planWakeUp(now);
+        deferWakeUp(now);
         statistics.recordWaitIfOverdue(slot, now);
         lifecycle.update(slot, entry, state, isEqual, next, now);
         messages.keepWorker(name);
@@ -185,9 +185,8 @@ public final class CallHandler {
         lifecycle.hold(slot, entry, entry.holds().forUpdate(now + YIELD_MILLIS));
     }
 
-    /** A turn that the call makes due begins at once. But if the caller waits for the store, an exchange before the save would be useless. */
-    private void planWakeUp(long now) {
-        home.onCall(now);
+    /** Spares the home a useless exchange. If the caller waits for the store, the turn cannot begin before the save. */
+    private void deferWakeUp(long now) {
         if (changes.isCallerWaiting()) {
             home.deferUntil(now + DueTurns.SAVE_RECHECK_MILLIS);
         }

@@ -142,7 +142,7 @@ public record Exchange(
         /** A turn is due at this time, earlier than the last answer or call said. */
         void dueAt(long time);
 
-        /** A message can be handled, a call has made a turn due, or there are {@link RosterNews}. The next exchange should not wait for a batch. */
+        /** A message can be handled, or there are {@link RosterNews}. The next exchange should not wait for a batch. */
         default void needsExchange() {}
 
         /** The attempt with this token must not begin any more, because its worker was paused or terminated. */

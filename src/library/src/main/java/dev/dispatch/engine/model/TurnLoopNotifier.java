@@ -19,7 +19,6 @@ final class TurnLoopNotifier {
     private long announced;
 
     private long notBefore = Long.MIN_VALUE;
-    private long calledAt = Long.MIN_VALUE;
 
     private boolean hasAskedForExchange;
 
@@ -62,14 +61,6 @@ final class TurnLoopNotifier {
             announced = dueAt;
             watcher.dueAt(dueAt);
         }
-        if (dueAt <= calledAt) {
-            askForExchange();
-        }
-    }
-
-    /** Lets the turns that are due at the time of a call skip the wait for a batch, as messages do. */
-    void onCall(long now) {
-        calledAt = now;
     }
 
     /** Announces this time instead of any earlier deadline, until {@link #stopDeferring}. */

@@ -236,7 +236,7 @@ final class RosterLink {
     }
 
     /**
-     * Notes that the roster has a message, a turn for a call, or news. They count as due in the last round, so the next exchange waits only for capacity. Without
+     * Notes that the roster has a message or news. They count as due in the last round, so the next exchange waits only for capacity. Without
      * capacity, the next round fetches the news.
      */
     void onExchangeNeeded(long tokenOfExchange, long lastRoundAt, long now) {

@@ -29,7 +29,7 @@ import org.springframework.util.ErrorHandler;
  *   <li>{@link #collectResults} buffers the result. The next exchange carries it to the roster, which commits it.
  * </ol>
  *
- * <p>A message takes the same path, but does not wait for {@link ExchangeRounds}. Nor does a turn that a call has made due.
+ * <p>A message takes the same path, but does not wait for {@link ExchangeRounds}.
  *
  * <p>One thread runs all {@linkplain #step steps}, and sleeps in between until a deadline or an event. Any thread may call the other methods that
  * are not private. Durations use {@code Math.abs}, because the wall clock can step back.

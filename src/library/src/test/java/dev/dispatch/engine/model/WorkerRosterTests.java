@@ -50,13 +50,7 @@ class WorkerRosterTests {
     private long nextToken = 1;
     private final Map<Long, Long> turnKeys = new HashMap<>();
     private final List<Object> heard = new ArrayList<>();
-    private int urgentExchanges;
     private final Exchange.Watcher watcher = new Exchange.Watcher() {
-        @Override
-        public void needsExchange() {
-            urgentExchanges++;
-        }
-
         @Override
         public void dueAt(long time) {
             heard.add(time);
@@ -281,29 +275,6 @@ class WorkerRosterTests {
         save();
 
         assertThat(heard).containsExactly(now);
-    }
-
-    @Test
-    void firstTurnSkipsTheRoundsOnlyIfItIsDue() {
-        exchange(GOTHAM, 10, List.of());
-
-        enlistDueAt("Later", now + 1);
-        assertThat(urgentExchanges).isZero();
-
-        enlist("Ada");
-        assertThat(urgentExchanges).isOne();
-    }
-
-    @Test
-    void firstTurnThatWaitsForItsSaveSkipsTheRoundsAfterIt() {
-        load();
-        exchange(GOTHAM, 10, List.of());
-
-        awaited(() -> enlist("Ada"));
-        assertThat(urgentExchanges).isZero();
-
-        save();
-        assertThat(urgentExchanges).isOne();
     }
 
     @Test

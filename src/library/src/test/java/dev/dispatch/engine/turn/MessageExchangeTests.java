@@ -12,7 +12,6 @@ import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.worker.MessageRejectedException;
 import dev.dispatch.worker.Schedule;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -46,15 +45,9 @@ class MessageExchangeTests {
             assertThat(loop.state()).isEqualTo(state);
         }
 
-        loop.schedule = state -> Schedule.at(Instant.ofEpochMilli(2 + loop.now));
         loop.enlist("Bob");
-        loop.pass(5);
-        assertThat(slowThreads).as("a scheduled turn still waits for its round").isEmpty();
-
-        loop.schedule = state -> Schedule.once();
-        loop.enlist("Eve");
         loop.settle();
-        assertThat(slowThreads).as("the first turn of a new worker does not").isNotEmpty();
+        assertThat(slowThreads).as("a scheduled turn still waits for its round").isEmpty();
     }
 
     @Test

@@ -47,7 +47,7 @@ enum PlantedBug {
     /** Member list: a side with less than half never gets the list. */
     LIST_NEEDS_HALF(Invariant.CLUSTER_RECOVERS, FaultScript.SPLIT_OF_ALL, 1),
     /** Join: an instance that rejoins brings its rosters along. */
-    JOIN_KEEPS_ROSTERS(Invariant.COMMITTED_TURN_STAYS, FaultScript.FREEZE, 20),
+    JOIN_KEEPS_ROSTERS(Invariant.COMMITTED_TURN_STAYS, FaultScript.FREEZE, 14),
     /** A database that went back: its rosters are loaded. */
     RESTORED_DATABASE_WINS(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.DATABASE_GOES_BACK, 1),
     /** Slow is not away: all statements of a save count as one silence. */
@@ -67,14 +67,14 @@ enum PlantedBug {
     /** A result is committed although another attempt has begun since. */
     COMMIT_WITHOUT_TOKEN(Invariant.RETRY_KEEPS_ITS_ID, FaultScript.REPEATED_EXCHANGES, 1),
     /** An update replaces a state that has changed since the caller read it. */
-    UPDATE_IGNORES_REVISION(Invariant.COMMIT_FOLLOWS_ITS_STATE, FaultScript.VERY_LATE_CALLS, 7),
+    UPDATE_IGNORES_REVISION(Invariant.COMMIT_FOLLOWS_ITS_STATE, FaultScript.VERY_LATE_CALLS, 6),
     /** A row of the outbox is deleted, although its save is refused. */
     DELETE_BEFORE_SAVE(Invariant.OUTBOX_ROW_TAKES_EFFECT, FaultScript.REFUSED_SAVE_OF_OUTBOX, 3),
     /** The effect of a row is saved, and the row stays. */
     RECEIPT_IS_LOST(Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE, FaultScript.LATE_COMMITS, 2),
 
     /** A roster forgets that it has accepted a send, and accepts a late copy too. */
-    SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 2),
+    SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 17),
 
     /** A roster forgets that it has refused a send, and accepts a late copy. */
     REFUSAL_IS_FORGOTTEN(Invariant.REFUSED_MESSAGE_HAS_NO_EFFECT, FaultScript.LATE_MESSAGES, 4),
