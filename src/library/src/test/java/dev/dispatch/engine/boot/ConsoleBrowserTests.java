@@ -93,7 +93,7 @@ class ConsoleBrowserTests {
             assertFitsAPhone(browser);
 
             String name = others.self().name();
-            SpringApplication.exit(other);
+            var unused = SpringApplication.exit(other);
             browser.awaitText("#left", name + " has left the cluster.");
         }
     }
