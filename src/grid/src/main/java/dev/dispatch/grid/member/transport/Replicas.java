@@ -26,7 +26,7 @@ final class Replicas {
         this.out = out;
     }
 
-    boolean owns(EntryId entry) {
+    private boolean owns(EntryId entry) {
         return replica(entry).isUsableAs(0);
     }
 
@@ -39,14 +39,8 @@ final class Replicas {
             }
             Object result = processor.process(replica(entry));
             Object forBackups = processor instanceof ReadOnly ? null : processor.getBackupProcessor();
-            boolean awaitsBackups = BackupPolicy.awaitsBackups(processor);
-            int backups = forBackups == null
-                    ? 0
-                    : replicate(awaitsBackups ? id : Frame.UNCONFIRMED, caller, entry, forBackups);
-            out.respond(
-                    caller,
-                    entry.partition(),
-                    new Frame.Response(id, Frame.Status.ANSWERED, awaitsBackups ? backups : 0, result));
+            int backups = forBackups == null ? 0 : replicate(id, caller, entry, forBackups);
+            out.respond(caller, entry.partition(), new Frame.Response(id, Frame.Status.ANSWERED, backups, result));
         } catch (RuntimeException | Error e) {
             fail(id, caller, entry, e);
         }

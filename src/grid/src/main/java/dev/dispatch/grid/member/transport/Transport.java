@@ -2,6 +2,7 @@ package dev.dispatch.grid.member.transport;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.Node;
@@ -9,12 +10,15 @@ import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.grid.member.HazelcastInternals;
 import dev.dispatch.grid.member.MemberConfig;
+import dev.dispatch.grid.member.PeerMessage;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs entry processors like {@code IMap.submitToKey}, but sends one message to each member instead of up to four for each processor.
@@ -30,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Transport {
     private static final String KEY = "dispatch.transport";
+
+    private static final Logger log = LoggerFactory.getLogger(Transport.class);
 
     private final Node node;
     private final Invocations invocations;
@@ -95,10 +101,23 @@ public final class Transport {
         return (CompletionStage<R>) invocation.result;
     }
 
-    /** Runs a task on a partition thread of another member, so the task must not block. Best effort. */
-    public void execute(Member target, Runnable task) {
-        Data data = node.getSerializationService().toData(task);
-        lane(0).submitRemote(target, 0, new Frame.Task(data), data);
+    /**
+     * Passes an object to its handler at a member; see {@link PeerMessage}. The handler must not block, because it may run on a partition
+     * thread. Best effort.
+     */
+    public void tell(Member target, Object body) {
+        PeerMessage message = new PeerMessage(body);
+        try {
+            if (target.localMember()) {
+                message.setHazelcastInstance(node.hazelcastInstance);
+                message.run();
+            } else {
+                Data data = node.getSerializationService().toData(message);
+                lane(0).submitRemote(target, 0, new Frame.Task(data), data);
+            }
+        } catch (HazelcastException | IllegalStateException e) {
+            log.debug("Could not send a message to {}", target, e);
+        }
     }
 
     /** The ids of the members that have a replica of an entry, among so many replicas. */

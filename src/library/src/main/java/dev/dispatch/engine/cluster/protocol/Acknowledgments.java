@@ -47,7 +47,7 @@ public final class Acknowledgments {
             try {
                 for (Member other : member.getCluster().getMembers()) {
                     if (id.equals(other.getAttribute(MemberConfig.PROCESS))) {
-                        transport.execute(other, new PeerMessage(new Message(all)));
+                        transport.tell(other, new Message(all));
                     }
                 }
             } catch (HazelcastException | IllegalStateException e) {

@@ -7,8 +7,6 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.member.transport.BackupPolicy;
-import dev.dispatch.grid.member.transport.Deferrable;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
@@ -18,8 +16,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** One copy of a caller's command for a stored roster. The owner decides whether it runs, and the backups replay only what has run. */
-public final class Call
-        implements EntryProcessor<Integer, Roster, Call.Reply>, HazelcastInstanceAware, Deferrable, BackupPolicy {
+public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, HazelcastInstanceAware {
 
     private static final long serialVersionUID = 1;
 
@@ -71,8 +68,6 @@ public final class Call
     private transient volatile @Nullable Committer committer;
     private transient volatile @Nullable OwnerClocks clocks;
     private transient volatile @Nullable RosterCommand<Integer> backupCommand;
-    private transient volatile boolean awaitsSave;
-    private transient volatile boolean isDeferred;
 
     public Call(Request request) {
         this.request = request;
@@ -86,25 +81,6 @@ public final class Call
     public void setHazelcastInstance(HazelcastInstance member) {
         committer = Committer.of(member);
         clocks = OwnerClocks.of(member);
-        isDeferred = false; // Hazelcast retries the same object if its roster has migrated meanwhile
-    }
-
-    /** A call that waits for a save runs together with the checkpoint of that save. */
-    @Override
-    public boolean canWait() {
-        Committer owner = committer;
-        return owner != null
-                && request.acknowledge() != Acknowledge.MEMORY
-                && request.command().awaitsStore()
-                && request.load() != 0
-                && owner.outage() == null
-                && owner.instances().gate().permit().isGranted();
-    }
-
-    @Override
-    public void requestSuccessor(int roster) {
-        isDeferred = true;
-        Objects.requireNonNull(committer).requestSave(request.kind(), roster);
     }
 
     @Override
@@ -144,10 +120,7 @@ public final class Call
             return ran(Status.REPLICATED, answer);
         }
         roster.saveLog().addWaitingCaller(request.caller(), request.ticket(), request.command()::affectedNames);
-        if (!isDeferred) {
-            owner.requestSave(request.kind(), entry.getKey());
-        }
-        awaitsSave = true;
+        owner.requestSave(request.kind(), entry.getKey());
         return ran(Status.SAVING, answer);
     }
 
@@ -176,14 +149,5 @@ public final class Call
     @SuppressWarnings("unchecked") // nobody reads the answer of a backup
     public @Nullable EntryProcessor<Integer, Roster, Reply> getBackupProcessor() {
         return (EntryProcessor<Integer, Roster, Reply>) (Object) backupCommand;
-    }
-
-    /**
-     * A call that waits for a save does not wait for the backups too, because the store keeps the change. If a backup misses the change and later
-     * becomes the owner, its mark differs from the stored mark, so the roster is loaded again.
-     */
-    @Override
-    public boolean awaitsBackups() {
-        return !awaitsSave;
     }
 }
