@@ -12,7 +12,7 @@ import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.KindRosters;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.cluster.protocol.CommitterQuery.FindHeapShortage;
+import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
 import dev.dispatch.engine.cluster.protocol.OwnerClocks;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.store.WorkerStore;

@@ -58,7 +58,7 @@ final class KindOnCommit<S> extends DeferredChanges<S> {
                     CurrentTransaction.name(),
                     kind);
         }
-        CurrentTransaction.afterCommit(isLate -> {
+        CurrentTransaction.afterCommit(() -> {
             try {
                 plainCall.run();
             } catch (RuntimeException e) {

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.cluster;
 
-import dev.dispatch.engine.cluster.protocol.CommitterQuery.FindHeapShortage;
+import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
 import dev.dispatch.engine.cluster.protocol.MemoryCall;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.grid.cluster.Gate;

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.cluster;
 
+import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
@@ -76,6 +77,11 @@ public class KindRosters extends Rosters {
     public <R extends @Nullable Object> CompletionStage<R> submit(
             int key, EntryProcessor<Integer, Roster, R> processor) {
         return guarded(() -> transport.submit(Objects.requireNonNull(entries.get(key)), processor));
+    }
+
+    /** See {@link Transport#tell}. */
+    public void tell(Member target, Object body) {
+        transport.tell(target, body);
     }
 
     /** The members with a replica of a roster. A local read. */

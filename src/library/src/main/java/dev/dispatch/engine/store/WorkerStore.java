@@ -14,6 +14,7 @@ import dev.dispatch.engine.store.save.CommitLoop;
 import dev.dispatch.engine.store.save.CommitStatus;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.member.PeerMessage;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.StoreLocation;
@@ -134,6 +135,7 @@ public final class WorkerStore {
     public void connect(HazelcastInstance member, Instances cluster, Acknowledgments acknowledgments, HeapBudget heap) {
         loop.connect(cluster, acknowledgments, heap);
         member.getUserContext().put(Committer.KEY, loop);
+        PeerMessage.receive(member, RelayNotifier.WakeUp.class, call -> loop.requestRelay(call.workers()));
     }
 
     /** For an isolated test, which must not fence others that have the same kinds in this store. */
@@ -177,7 +179,6 @@ public final class WorkerStore {
                 KeyTable.readerForRelay(connections.saves()),
                 relayed,
                 InstantSource.system()));
-        // All kinds share the same partitions, so the rosters of any kind reach all owners
         rosters.values().stream()
                 .findAny()
                 .map(RelayNotifier::new)

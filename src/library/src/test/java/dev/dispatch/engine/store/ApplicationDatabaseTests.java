@@ -14,7 +14,7 @@ import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
-import dev.dispatch.engine.store.outbox.OutboxTable;
+import dev.dispatch.engine.store.outbox.OutboxRows;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.save.FencedTable.Committed;
 import dev.dispatch.grid.roster.RosterId;
@@ -195,9 +195,7 @@ class ApplicationDatabaseTests {
                 new NewWorker(
                         name, "\"🦸\"".getBytes(StandardCharsets.UTF_8), WorkerEntry.Deadline.planned(2, 3), "trace"),
                 null);
-        Supplier<List<PendingRow>> rows = () -> new OutboxTable(table.database())
-                .readNewest(Set.of(SITES), 9, false)
-                .rows();
+        Supplier<List<PendingRow>> rows = () -> OutboxRows.of(table.database(), SITES);
         TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(pool));
         transaction.executeWithoutResult(
                 status -> Stream.of("ada", "Ada", "Adá").map(row).forEach(outbox::add));

@@ -9,7 +9,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
 import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
-import dev.dispatch.engine.store.outbox.OutboxTable;
+import dev.dispatch.engine.store.outbox.OutboxRows;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.cluster.TaskFailures;
@@ -28,7 +28,6 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -283,11 +282,7 @@ class ApplicationPoolTests {
                 });
             });
 
-            assertThat(new OutboxTable(table.database())
-                            .readNewest(Set.of(sites), 9, false)
-                            .rows())
-                    .first()
-                    .matches(PendingRow::isFollowed);
+            assertThat(OutboxRows.of(table.database(), sites)).first().matches(PendingRow::isFollowed);
         }
     }
 

@@ -17,6 +17,7 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
+import dev.dispatch.engine.store.outbox.OutboxRows;
 import dev.dispatch.engine.store.outbox.OutboxTable;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.save.FencedTable;
@@ -211,7 +212,7 @@ class MailStoreTests {
                 .add(new OutboxRow(0, SITES, OutboxRow.Operation.SEND, 1, "Ada", null, ODD_MESSAGE));
 
         OutboxTable outbox = new OutboxTable(table.database());
-        List<PendingRow> rows = outbox.readNewest(Set.of(SITES), 9, false).rows();
+        List<PendingRow> rows = OutboxRows.of(table.database(), SITES);
 
         assertThat(rows)
                 .map(PendingRow::message)

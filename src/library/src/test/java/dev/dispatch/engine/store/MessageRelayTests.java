@@ -2,10 +2,10 @@ package dev.dispatch.engine.store;
 
 import static dev.dispatch.engine.store.OpenStores.SITES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.OutboxRow;
-import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.testing.DatabaseSource;
@@ -86,49 +86,71 @@ class MessageRelayTests {
             site.step();
         }
         assertThat(received).isEqualTo(numbers(BACKLOG));
-        assertThat(site.relay.isDue()).isFalse();
+        assertThat(sql.queryForList("SELECT id FROM dispatch_outbox")).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void committedRowOvertakesAFanOut(int pagesBefore) {
+    void namedWorkerOvertakesAFanOut(int pagesBefore) {
         RelayedRoster site = new RelayedRoster(table, 9);
         List<String> targets = numbers(5 * OutboxRelay.PAGE).stream()
                 .map(number -> "Target " + number)
                 .toList();
+        site.send(SITES, "Zoe", 2);
         site.add(targets.stream()
                 .map(name -> TestMail.send(SITES, TestMail.message(name, 0)))
                 .toList());
+        site.send(SITES, "Zoe", 1);
         numbers(pagesBefore).forEach(page -> site.step());
 
-        site.send(SITES, "Zoe", 1);
-        site.step();
+        site.wake("Zoe");
 
-        assertThat(site.take("Zoe")).hasSize(1);
-        assertThat(targets).anyMatch(name -> site.roster.find(name) == null);
-        site.runFor(100);
-        assertThat(targets).map(site::take).containsOnly(numbers(1));
-    }
-
-    @Test
-    void announcedRowOvertakesAFanOutWithHigherIds() {
-        RelayedRoster site = new RelayedRoster(table, 9);
-        site.send(SITES, "Zoe", 2);
-        List<String> targets = numbers(5 * OutboxRelay.PAGE).stream()
-                .map(number -> "Target " + number)
-                .toList();
-        site.add(targets.stream()
-                .map(name -> TestMail.send(SITES, TestMail.message(name, 0)))
-                .toList());
-
-        site.relay.prefer(List.of(new WorkerId(SITES, "Zoe")));
-        site.step();
-
-        assertThat(site.take("Zoe")).isEqualTo(numbers(2));
+        assertThat(site.take("Zoe")).containsExactly(0, 1, 0);
         assertThat(targets).anyMatch(name -> site.roster.find(name) == null);
         site.runFor(100);
         assertThat(targets).map(site::take).containsOnly(numbers(1));
         assertThat(site.take("Zoe")).isEmpty();
+    }
+
+    @Test
+    void backlogOfANamedWorkerHidesNoOtherAndGetsAPass() {
+        RelayedRoster site = new RelayedRoster(table, BACKLOG);
+        site.relay.continuePass(Map.of(), mock());
+        site.send(SITES, "Bob", BACKLOG);
+        site.send(SITES, "Eve", 2);
+        site.now += 500;
+        assertThat(site.relay.untilPass()).isPositive();
+
+        site.wake("Bob", "Eve");
+
+        assertThat(site.take("Eve")).isEqualTo(numbers(2));
+        assertThat(site.relay.untilPass()).isZero();
+        site.runFor(100);
+        assertThat(site.take("Bob")).isEqualTo(numbers(BACKLOG));
+    }
+
+    @Test
+    void saveComesSoonerIfARowIsReadAgain() {
+        RelayedRoster site = new RelayedRoster(table, 9);
+        site.send(SITES, "Bob", 1);
+        assertThat(site.wake("Bob")).isEqualTo(200);
+
+        site.send(SITES, "Bob", 2);
+
+        assertThat(site.wake("Bob")).isEqualTo(20);
+        assertThat(site.take("Bob")).containsExactly(0, 0, 1);
+    }
+
+    @Test
+    void wakeUpCallsSkipAWorkerThatWaitsForARetry() {
+        RelayedRoster site = new RelayedRoster(table, 1);
+        site.send(SITES, "Bob", 3);
+
+        site.wake("Bob");
+        site.wake("Bob");
+
+        assertThat(site.commands).hasSize(1);
+        assertThat(site.relay.untilPass()).isZero();
     }
 
     @Test
@@ -145,18 +167,6 @@ class MessageRelayTests {
         }
 
         assertThat(site.take("Zoe")).hasSize(1);
-    }
-
-    @Test
-    void busyRelayPausesOnlyForItsSave() {
-        RelayedRoster site = new RelayedRoster(table, 9);
-        numbers(40).forEach(number -> site.send(SITES, "Target " + number, 1));
-        long start = site.now;
-
-        site.step();
-
-        assertThat(site.relay.isBusy()).isTrue();
-        assertThat(site.now - start).isLessThanOrEqualTo(20);
     }
 
     @Test
@@ -205,7 +215,7 @@ class MessageRelayTests {
 
         site.runFor(500);
 
-        assertThat(site.commands).map(command -> command.changes().size()).containsExactly(9 + 1, 3);
+        assertThat(site.commands).map(command -> command.changes().size()).containsExactly(9, 1, 3);
         assertThat(site.take("Ada")).isEqualTo(numbers(12));
     }
 

@@ -122,8 +122,9 @@ class QueryPlanTests {
         site.send(new RosterId("sites", 6), "At another instance", ROWS);
         Runnable deliver = () -> {
             site.send(OpenStores.SITES, "Eve", 1);
-            site.step();
+            site.wake("Eve");
             assertThat(site.take("Eve")).hasSize(1);
+            site.save();
         };
         deliver.run();
         assertThat(rowsRead(deliver)).isLessThan(ROWS / 10);
@@ -133,6 +134,18 @@ class QueryPlanTests {
         site.runFor(100);
         site.take("Bob");
         assertThat(rowsRead(deliver)).isLessThan(ROWS / 10);
+        assertThat(rowsRead(site::step)).as("a pass").isLessThan(ROWS / 10);
+    }
+
+    @Test
+    void backlogOfANamesakeInAnotherKindIsNotReadToItsEnd() {
+        RelayedRoster site = new RelayedRoster(table, 10);
+        site.send(MAILS, "Eve", ROWS);
+        site.send(new RosterId("tasks", 0), "Fay", ROWS);
+        site.send(OpenStores.SITES, "Eve", 1);
+
+        assertThat(rowsRead(() -> site.wake("Eve"))).isLessThan(ROWS / 4);
+        assertThat(site.take("Eve")).hasSize(1);
     }
 
     @Test
@@ -140,12 +153,11 @@ class QueryPlanTests {
         RelayedRoster site = new RelayedRoster(table, 1);
         IntStream.range(0, 200).forEach(number -> site.send(OpenStores.SITES, "Stalled " + number, 40));
         site.runFor(5_000);
-        long now = site.now;
         Runnable deliver = () -> {
-            site.now = now; // so no retry becomes due
             site.send(OpenStores.SITES, "Eve", 1);
-            site.step();
+            site.wake("Eve", "Stalled 1");
             assertThat(site.take("Eve")).hasSize(1);
+            site.save();
         };
         IntStream.range(0, WARM_UP).forEach(run -> deliver.run());
 
@@ -180,9 +192,11 @@ class QueryPlanTests {
 
     /** Empties the outbox with the statements of the relay and the saves. */
     private static void relay(RelayedRoster site) {
+        int commands;
         do {
+            commands = site.commands.size();
             site.step();
-        } while (site.relay.isDue());
+        } while (site.commands.size() > commands);
     }
 
     private static WorkerSnapshot ended(String name) {

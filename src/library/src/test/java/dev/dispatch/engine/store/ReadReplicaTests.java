@@ -7,7 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
-import dev.dispatch.engine.store.outbox.OutboxTable;
+import dev.dispatch.engine.store.outbox.OutboxRows;
 import dev.dispatch.engine.store.save.FencedTable;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.ApplicationDatabase;
@@ -18,7 +18,6 @@ import dev.dispatch.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Set;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -84,14 +83,7 @@ class ReadReplicaTests {
         assertThat(sql.queryForList("SELECT name FROM dispatch_outbox", String.class))
                 .as("an ordinary read")
                 .containsExactly("Applied");
-        assertThat(new OutboxTable(table.database())
-                        .readNewest(Set.of(ITEMS), 9, false)
-                        .rows())
-                .map(each -> each.worker().name())
-                .containsExactly("Waiting");
-        assertThat(new OutboxTable(table.database())
-                        .readNewest(Set.of(ITEMS), 9, true)
-                        .rows())
+        assertThat(OutboxRows.of(table.database(), ITEMS))
                 .map(each -> each.worker().name())
                 .containsExactly("Waiting");
         assertThat(outbox.addBehindOthers(run("Waiting"))).isTrue();

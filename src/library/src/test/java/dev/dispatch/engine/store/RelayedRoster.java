@@ -12,6 +12,7 @@ import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.store.outbox.ApplyOutbox;
@@ -27,7 +28,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A relay between a real database and the roster {@link OpenStores#SITES}, with a manual clock. */
@@ -80,10 +83,19 @@ final class RelayedRoster implements OutboxRelay.Kind {
                 .toList());
     }
 
-    /** Relays a page and saves, as after a wake-up call. */
+    /** Relays a page of a pass, and saves. */
     void step() {
-        now += Math.max(1, relay.apply(Map.of(SITES, roster.saveLog().storedMark()), requests));
+        long untilSave = relay.continuePass(Map.of(SITES, roster.saveLog().storedMark()), requests);
+        now += Math.max(1, Math.min(untilSave, relay.untilPass()));
         save();
+    }
+
+    /** Relays the rows of workers as after a wake-up call, and returns how long their save may wait. */
+    long wake(String... names) {
+        return relay.applyWorkers(
+                Stream.of(names).map(name -> new WorkerId(SITES, name)).collect(Collectors.toSet()),
+                Map.of(SITES, roster.saveLog().storedMark()),
+                requests);
     }
 
     /** Takes the steps that the relay asks for, and returns their number. */
@@ -96,7 +108,7 @@ final class RelayedRoster implements OutboxRelay.Kind {
         return steps;
     }
 
-    private void save() {
+    void save() {
         RosterCheckpoint checkpoint = roster.checkpoint();
         if (checkpoint != null) {
             assertThat(table.commit(0, Map.of(SITES, checkpoint), now)).isEqualTo(new FencedTable.Committed());

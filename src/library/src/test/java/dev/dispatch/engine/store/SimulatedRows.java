@@ -7,6 +7,7 @@ import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.RosterCheckpoint;
 import dev.dispatch.engine.model.TurnHolds;
 import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.save.FencedTable;
 import dev.dispatch.grid.roster.OutboxReceipt;
@@ -18,11 +19,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The content of a simulated database, which has one cluster with one kind. */
@@ -158,9 +159,9 @@ public final class SimulatedRows {
     }
 
     /** See {@link OutboxTable}. A simulation never fills a page. */
-    List<PendingRow> outboxOf(Set<RosterId> rosters) {
+    List<PendingRow> outbox(Predicate<WorkerId> isWanted) {
         return outbox.values().stream()
-                .filter(row -> rosters.contains(row.roster()))
+                .filter(row -> isWanted.test(row.workerId()))
                 .map(this::committed)
                 .toList();
     }

@@ -1,10 +1,12 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.store.outbox.OutboxPage;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.PendingRow;
+import dev.dispatch.engine.store.outbox.WorkerBackoff;
 import dev.dispatch.engine.store.save.FencedTable;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.RosterId;
@@ -42,11 +44,18 @@ public abstract class SimulatedTable implements FencedTable {
     }
 
     public OutboxRelay relay(Map<String, OutboxRelay.Kind> kinds, InstantSource clock) {
-        return new OutboxRelay(
-                (rosters, backoff) -> OutboxPage.of(read(rows -> rows.outboxOf(rosters))),
-                this::findRepeats,
-                kinds,
-                clock);
+        OutboxRelay.PageReader pages = new OutboxRelay.PageReader() {
+            @Override
+            public OutboxPage readWorkers(Set<WorkerId> workers) {
+                return OutboxPage.of(read(rows -> rows.outbox(workers::contains)));
+            }
+
+            @Override
+            public OutboxPage readPass(Set<RosterId> rosters, WorkerBackoff backoff) {
+                return OutboxPage.of(read(rows -> rows.outbox(worker -> rosters.contains(worker.roster()))));
+            }
+        };
+        return new OutboxRelay(pages, this::findRepeats, kinds, clock);
     }
 
     private Set<OutboxReceipt> findRepeats(List<PendingRow> page, long now) {
@@ -69,7 +78,7 @@ public abstract class SimulatedTable implements FencedTable {
 
     @Override
     public void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver) {
-        List<PendingRow> outbox = read(rows -> rows.outboxOf(empty.keySet()));
+        List<PendingRow> outbox = read(rows -> rows.outbox(worker -> empty.containsKey(worker.roster())));
         empty.forEach((id, roster) -> {
             read(rows -> rows.workersOf(id)).forEach(roster::restore);
             read(rows -> rows.mail.messagesOf(id)).forEach(roster.messages()::restore);

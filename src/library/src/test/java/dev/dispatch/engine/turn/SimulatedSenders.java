@@ -198,7 +198,7 @@ final class SimulatedSenders {
         world.time.briefly(world.random.nextInt(500), () -> {
             rows.forEach(this::commit);
             isInTransaction = false;
-            world.transactions.wakeRelays();
+            world.transactions.wakeRelays(rows);
         });
     }
 

@@ -278,9 +278,8 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
         loop.requestSave(kind, roster);
     }
 
-    @Override
-    public boolean requestRelay(Collection<WorkerId> workers) {
-        return loop.requestRelay(workers);
+    void requestRelay(Collection<WorkerId> workers) {
+        loop.requestRelay(workers);
     }
 
     @Override

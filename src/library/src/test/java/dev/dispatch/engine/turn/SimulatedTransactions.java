@@ -6,6 +6,7 @@ import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.OutboxRow.Operation;
 import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.model.schedule.Once;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
@@ -74,7 +75,7 @@ final class SimulatedTransactions {
         time.briefly(world.random.nextInt(2_000), () -> {
             written.forEach(this::commit);
             locked.remove(account);
-            wakeRelays();
+            wakeRelays(written);
         });
     }
 
@@ -93,11 +94,14 @@ final class SimulatedTransactions {
         }
     }
 
-    /** Some of the wake-up calls after a commit are lost. */
-    void wakeRelays() {
+    /** Some of the wake-up calls after a commit are lost, and some name no worker, as if it were a fan-out. */
+    void wakeRelays(List<OutboxRow> written) {
+        List<WorkerId> named = world.random.nextInt(4) == 0
+                ? List.of()
+                : written.stream().map(OutboxRow::workerId).toList();
         world.instances.stream()
                 .filter(any -> world.random.nextBoolean())
-                .forEach(instance -> instance.store().requestRelay(List.of()));
+                .forEach(instance -> instance.store().requestRelay(named));
     }
 
     private OutboxRow row(String name, Operation operation) {

@@ -1,9 +1,7 @@
 package dev.dispatch.engine.cluster.protocol;
 
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.grid.cluster.Instances;
-import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /** The loop that saves the rosters of this instance, as calls and turns see it. No method blocks, and any thread may call them. */
@@ -27,11 +25,6 @@ public interface Committer {
 
     /** Adds a roster to the next commit, and wakes the loop. */
     void requestSave(String kind, int roster);
-
-    /**
-     * Asks the loop to apply the rows of the outbox, and those of these workers first. Returns false if the loop is polling for rows anyway.
-     */
-    boolean requestRelay(Collection<WorkerId> workers);
 
     /** Null while the member has none. */
     static @Nullable Committer of(HazelcastInstance member) {

@@ -2,7 +2,6 @@ package dev.dispatch.engine.cluster.protocol;
 
 import static dev.dispatch.grid.member.RecordCodec.recordType;
 
-import dev.dispatch.engine.cluster.protocol.CommitterQuery.FindHeapShortage;
 import dev.dispatch.engine.model.Acknowledgment;
 import dev.dispatch.engine.model.CheckpointMail;
 import dev.dispatch.engine.model.Exchange;

@@ -1,17 +1,27 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.store.outbox.CurrentTransaction.Action;
+import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.worker.Workers;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Collects the actions of one transaction, and runs them when it has committed. It follows savepoints and suspensions. */
 final class AfterCommitActions implements TransactionSynchronization {
 
-    private final Set<Action> actions = new LinkedHashSet<>();
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final List<Runnable> actions = new ArrayList<>();
+
+    /** The workers for which the transaction has written rows. A savepoint removes none, because a needless wake-up call does no harm. */
+    private final Map<RelayNotifier, Set<WorkerId>> written = new HashMap<>();
 
     /** The number of actions at each savepoint. */
     private final Map<Object, Integer> savepoints = new HashMap<>();
@@ -29,8 +39,13 @@ final class AfterCommitActions implements TransactionSynchronization {
         return completion;
     }
 
-    void add(Action action) {
+    void add(Runnable action) {
         actions.add(action);
+    }
+
+    /** Wakes the owner of a worker after the commit. */
+    void wake(RelayNotifier owners, WorkerId worker) {
+        written.computeIfAbsent(owners, first -> new HashSet<>()).add(worker);
     }
 
     /** Runs before other callbacks, because they may begin transactions or look for the workers. */
@@ -60,7 +75,8 @@ final class AfterCommitActions implements TransactionSynchronization {
 
     @Override
     public void savepointRollback(Object savepoint) {
-        actions.stream().skip(savepoints.getOrDefault(savepoint, 0)).toList().forEach(actions::remove);
+        actions.subList(Math.min(savepoints.getOrDefault(savepoint, 0), actions.size()), actions.size())
+                .clear();
     }
 
     @Override
@@ -82,7 +98,12 @@ final class AfterCommitActions implements TransactionSynchronization {
     public void afterCompletion(int status) {
         suspend();
         if (status == STATUS_COMMITTED) {
-            actions.forEach(action -> action.run(!hasSeenCommitBegin));
+            if (!hasSeenCommitBegin && !written.isEmpty()) {
+                log.error(
+                        "onCommit() was called in afterCommit(), where Spring commits nothing more; the change is lost if the pool has auto-commit off. Use REQUIRES_NEW or a @TransactionalEventListener");
+            }
+            written.forEach(RelayNotifier::wake);
+            actions.forEach(Runnable::run);
         }
     }
 }

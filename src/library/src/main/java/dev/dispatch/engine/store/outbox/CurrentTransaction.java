@@ -46,15 +46,8 @@ public final class CurrentTransaction {
         return isActive();
     }
 
-    /** Runs an action after the commit, unless a rollback to a savepoint undoes it. Of equal actions, only the first runs. */
-    public static void afterCommit(Action action) {
+    /** Runs an action after the commit, unless a rollback to a savepoint undoes it. */
+    public static void afterCommit(Runnable action) {
         AfterCommitActions.ofCurrentTransaction().add(action);
-    }
-
-    /** What follows a commit. */
-    public interface Action {
-
-        /** {@code isLate} says that the action was added after the commit, such as by another callback. */
-        void run(boolean isLate);
     }
 }

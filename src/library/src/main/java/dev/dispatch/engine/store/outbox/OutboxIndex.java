@@ -5,22 +5,31 @@ import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Dialect;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** The queries of an {@link OutboxSweep}, along the index of names, kinds and ids. Valid while its connection is open. */
+/** The queries for a page of the relay, along the index of names, kinds and ids. Valid while its connection is open. */
 final class OutboxIndex {
 
     /** Sorts before all characters of names and kinds. So a text with this suffix is the next one in the index. */
     private static final String NEXT = "\u0001";
 
-    /** {@code CASE} keeps the planner from using the kinds to choose a plan. */
     private static final String SELECT_ENTRIES = """
-            SELECT id, kind, roster, name, operation, octet_length(state) FROM dispatch_outbox \
-            WHERE %s AND CASE WHEN kind IN (:kinds) THEN 1 ELSE 0 END <> 0 ORDER BY name, kind, id%s""";
+            SELECT id, kind, roster, name, operation, octet_length(state) FROM dispatch_outbox WHERE %s ORDER BY name, kind, id%s""";
+
+    /** {@code CASE} keeps the planner from using the kinds to choose a plan. */
+    private static final String OF_KINDS = " AND CASE WHEN kind IN (:kinds) THEN 1 ELSE 0 END <> 0";
+
+    private static final String SELECT_ROWS = """
+            SELECT o.id, o.kind, o.roster, o.name, o.operation, o.created_at, o.state, o.next_turn_at, o.schedule, o.trace, \
+            (SELECT CASE WHEN w.ended_at IS NOT NULL THEN w.enlisted_at END FROM dispatch_workers w \
+            WHERE w.kind = o.kind AND w.roster = o.roster AND w.name = o.name) AS last_gone \
+            FROM dispatch_outbox o WHERE o.id IN (:ids) ORDER BY o.id""";
 
     private static final String SUMMARIZE = """
             SELECT count(*), max(CASE WHEN operation <> 'SEND' THEN id END), max(CASE WHEN operation = 'TERMINATE' THEN id END) \
@@ -31,42 +40,67 @@ final class OutboxIndex {
 
         static final Position START = new Position(NEXT, NEXT);
 
-        static Position before(WorkerId worker) {
-            return new Position(worker.name(), worker.roster().kind());
-        }
-
         static Position after(WorkerId worker) {
             return new Position(worker.name(), worker.roster().kind() + NEXT);
+        }
+
+        private Map<String, Object> parameters(Set<String> kinds) {
+            return Map.of("name", name, "kind", kind, "id", 0L, "kinds", kinds);
         }
     }
 
     /** A row without its large columns. */
-    record Entry(long id, WorkerId worker, String operation, long bytes) {}
+    record Entry(long id, WorkerId worker, String operation, long bytes) {
+
+        static Map<WorkerId, List<Entry>> byWorker(List<Entry> entries) {
+            return entries.stream()
+                    .collect(Collectors.groupingBy(Entry::worker, LinkedHashMap::new, Collectors.toList()));
+        }
+    }
 
     record Summary(long rows, LastRows last) {}
 
     private final Dialect dialect;
     private final JdbcClient jdbc;
-    private final Set<String> kinds;
 
-    OutboxIndex(Dialect dialect, JdbcTemplate jdbc, Set<String> kinds) {
+    OutboxIndex(Dialect dialect, JdbcTemplate jdbc) {
         this.dialect = dialect;
         this.jdbc = JdbcClient.create(dialect.committedOnly(jdbc));
-        this.kinds = kinds;
     }
 
-    /** One statement reads all entries of a worker, so none overtakes an earlier one. */
-    List<Entry> entries(Position from, int limit) {
-        List<Entry> entries = new ArrayList<>(select(dialect.afterKey("name", "kind", "id"), from, limit));
+    /** The next entries of some kinds. One statement reads all entries of a worker, so none overtakes an earlier one. */
+    List<Entry> entries(Position from, Set<String> kinds, int limit) {
+        List<Entry> entries = new ArrayList<>(select(afterPosition() + OF_KINDS, from.parameters(kinds), limit));
         if (dialect.pagesWithinFirstColumn() && entries.size() < limit) {
-            entries.addAll(select("name >= :name", new Position(from.name() + NEXT, NEXT), limit - entries.size()));
+            Position nextName = new Position(from.name() + NEXT, NEXT);
+            entries.addAll(select("name >= :name" + OF_KINDS, nextName.parameters(kinds), limit - entries.size()));
         }
         return entries;
     }
 
-    private List<Entry> select(String condition, Position from, int limit) {
+    /** The first entries of one worker. */
+    List<Entry> entries(WorkerId worker, int limit) {
+        Position start = new Position(worker.name(), worker.roster().kind());
+        return select(afterPosition(), start.parameters(Set.of()), limit).stream()
+                .filter(entry -> entry.worker().equals(worker))
+                .toList();
+    }
+
+    /** The entries with the names of these workers. They are of any kind, so that the limit bounds the work. */
+    List<Entry> entries(Set<WorkerId> workers, int limit) {
+        return select(
+                "name IN (:names)",
+                Map.of("names", workers.stream().map(WorkerId::name).toList()),
+                limit);
+    }
+
+    private String afterPosition() {
+        return dialect.afterKey("name", "kind", "id");
+    }
+
+    private List<Entry> select(String condition, Map<String, ?> parameters, int limit) {
         return jdbc.sql(SELECT_ENTRIES.formatted(condition, dialect.limit(limit)))
-                .params(Map.of("name", from.name(), "kind", from.kind(), "id", 0L, "kinds", kinds))
+                .params(parameters)
                 .query((row, index) -> new Entry(
                         row.getLong(1),
                         new WorkerId(new RosterId(row.getString(2), row.getInt(3)), row.getString(4)),
@@ -79,22 +113,10 @@ final class OutboxIndex {
     List<PendingRow> rows(Collection<Long> ids) {
         return ids.isEmpty()
                 ? List.of()
-                : jdbc.sql("SELECT o.state, " + OutboxTable.COLUMNS
-                                + " FROM dispatch_outbox o WHERE o.id IN (:ids) ORDER BY o.id")
+                : jdbc.sql(SELECT_ROWS)
                         .param("ids", ids)
                         .query((row, index) -> OutboxColumns.read(row))
                         .list();
-    }
-
-    /** Returns those of these rows that are the oldest of their workers. With {@code min(id)} or {@code kind =}, the planner may scan all ids. */
-    Set<Long> oldestAmong(Collection<Long> ids) {
-        return jdbc.sql(
-                        "SELECT o.id FROM dispatch_outbox o WHERE o.id IN (:ids) AND o.id = (SELECT f.id FROM dispatch_outbox f"
-                                + " WHERE f.name = o.name AND f.kind >= o.kind ORDER BY f.name, f.kind, f.id"
-                                + dialect.limit(1) + ")")
-                .param("ids", ids)
-                .query((row, index) -> row.getLong(1))
-                .set();
     }
 
     /** Scans all rows of a worker after an id. */

@@ -8,10 +8,9 @@ public record OutboxPage(List<PendingRow> rows, Rest rest) {
     /** What the outbox has besides, apart from the rows that the {@link WorkerBackoff} postpones. */
     public enum Rest {
         NONE,
-        /** This page has only the newest rows, and is part of no pass. The older rows need none yet. */
-        BACKLOG,
-        /** This page ends a pass over the outbox, but that pass may have left rows out. */
+        /** Rows that did not fit, and that a new pass over the outbox must read. */
         NEXT_PASS,
+        /** Rows that the present pass has not reached yet. */
         NEXT_PAGE
     }
 

@@ -6,6 +6,7 @@ import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.store.outbox.OutboxPage.Rest;
 import dev.dispatch.engine.store.save.Relay;
 import dev.dispatch.engine.store.save.RosterRequests;
 import dev.dispatch.grid.registry.RosterQuery;
@@ -15,7 +16,6 @@ import dev.dispatch.grid.roster.WorkerLookupResult;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,27 +28,31 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the rows of the outbox to the rosters of this instance. The rows of one worker are applied in the order of their ids.
- * A row is deleted by the save that stores its effect. Not thread-safe: only the save loop calls it.
+ * A row is deleted by the save that stores its effect. The relay finds rows in two ways:
+ *
+ * <ul>
+ *   <li>It reads the workers that wake-up calls have named at once, so they wait for no backlog of other workers.
+ *   <li>A pass over the whole outbox finds all other rows: those of a fan-out, of a lost wake-up call, or of a worker that had to wait.
+ * </ul>
+ *
+ * <p>Only the save loop calls it, except for {@link #requestPass}.
  */
 public final class OutboxRelay implements Relay {
 
     public static final int PAGE = 500;
 
-    /** A page ends with the row that exceeds this size. */
-    static final int PAGE_BYTES = 4 << 20;
-
     /** How often to poll. A wake-up call is lost if its process ends right after the commit. */
     static final long POLL_MILLIS = 1_000;
 
-    /** How soon applied rows are saved. A short turn has ended by then, so one save covers both the row and the turn. */
-    static final long SAVE_MILLIS = 20;
+    /** How soon applied rows are saved. The outbox keeps them meanwhile, so many rows and their short turns can share a save. */
+    private static final long SAVE_MILLIS = 200;
 
-    /** After a pass with this many workers, the relay is {@linkplain #isBusy busy}: it waits for their save, or it would read their rows again. */
-    private static final int BUSY_WORKERS = 5;
+    /** The same for a worker that gets rows often. Each wake-up call reads its applied rows again, until a save deletes them. */
+    private static final long EARLY_SAVE_MILLIS = 20;
 
     /**
      * How long the relay waits for busy rosters, for each worker of a page. Giving up too early is expensive: the rows count as waiting, so
-     * a sweep reads and sends them again.
+     * a pass reads and sends them again.
      */
     private static final long GRACE_MILLIS_PER_WORKER = 1;
 
@@ -70,19 +74,14 @@ public final class OutboxRelay implements Relay {
         WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row);
     }
 
-    /** Where the rows come from; see {@link OutboxCursor}. */
+    /** Where the rows come from. */
     public interface PageReader {
 
-        /** Reads the next rows of some rosters. It may leave out those that exceed the quota of their worker. */
-        OutboxPage read(Set<RosterId> rosters, WorkerBackoff backoff);
+        /** Reads the first rows of these workers. */
+        OutboxPage readWorkers(Set<WorkerId> workers);
 
-        /** See {@link Relay#prefer}. */
-        default void prefer(Collection<WorkerId> workers) {}
-
-        /** A cheap check, which spares an idle instance from asking its rosters for their marks. */
-        default boolean mayHaveRows() {
-            return true;
-        }
+        /** Reads the next page of a pass. It may leave out the rows that exceed the quota of their worker. */
+        OutboxPage readPass(Set<RosterId> rosters, WorkerBackoff backoff);
     }
 
     /** Looks up the idempotency keys of a page. */
@@ -98,16 +97,17 @@ public final class OutboxRelay implements Relay {
     private final RowChecker checker = new RowChecker();
     private final WorkerBackoff backoff = new WorkerBackoff();
 
-    private long polledAt;
     private long passStartedAt;
     private boolean isInPass;
-    private long progressedWorkers;
-    private boolean hasWaitingRows;
-    private volatile boolean isBusy;
+    private boolean hasPassProgressed;
+    private volatile boolean needsPass;
+
+    /** When the last page or pass without progress has ended. The next one waits for a while, unless it is requested. */
+    private volatile long stuckAt;
 
     /** {@code kinds} may grow later. */
     public OutboxRelay(OutboxTable table, KeyReader keys, Map<String, Kind> kinds, InstantSource clock) {
-        this(new OutboxCursor(table, clock), keys, kinds, clock);
+        this(new OutboxReader(table, clock), keys, kinds, clock);
     }
 
     public OutboxRelay(PageReader pages, KeyReader keys, Map<String, Kind> kinds, InstantSource clock) {
@@ -118,74 +118,90 @@ public final class OutboxRelay implements Relay {
     }
 
     @Override
-    public boolean isDue() {
-        if (!hasWaitingRows && Math.abs(clock.millis() - polledAt) >= POLL_MILLIS) {
-            hasWaitingRows = pages.mayHaveRows();
-            polledAt = clock.millis();
+    public long applyWorkers(Set<WorkerId> named, Map<RosterId, Mark> loaded, RosterRequests requests) {
+        Set<RosterId> writable = writable(loaded);
+        Set<WorkerId> due = new HashSet<>(named);
+        due.removeIf(backoff::isWaiting);
+        boolean lacksRoster = due.removeIf(worker -> !writable.contains(worker.roster()));
+        OutboxPage page = due.isEmpty() ? OutboxPage.of(List.of()) : pages.readWorkers(due);
+        Map<WorkerId, WorkerRows> workers = apply(page, loaded, requests);
+        // A repeat is no sign of trouble here, because no save may have come between the two reads
+        workers.forEach((worker, rows) -> {
+            if (rows.waiting() != null) {
+                recordTry(worker, rows);
+            }
+        });
+        if (lacksRoster || page.rest() != Rest.NONE) {
+            needsPass = true;
         }
-        return hasWaitingRows;
+        return workers.values().stream().anyMatch(WorkerRows::hasRepeats) ? EARLY_SAVE_MILLIS : SAVE_MILLIS;
     }
 
     @Override
-    public boolean isBusy() {
-        return isBusy;
+    public void requestPass() {
+        stuckAt = 0;
+        needsPass = true;
     }
 
     @Override
-    public void prefer(Collection<WorkerId> workers) {
-        pages.prefer(workers);
+    public long untilPass() {
+        long now = clock.millis();
+        if (needsPass || isInPass) {
+            return Math.max(0, WorkerBackoff.RETRY_MILLIS - Math.abs(now - stuckAt));
+        }
+        long pause = backoff.untilPass(now);
+        return pause > 0 && backoff.isEmpty() ? POLL_MILLIS : pause; // the poll can wait for the next review
     }
 
-    /**
-     * Applies a page of rows, and returns the longest pause until the next step of the loop, in milliseconds.
-     *
-     * @param loaded the stored marks of the rosters of this instance
-     */
     @Override
-    public long apply(Map<RosterId, Mark> loaded, RosterRequests requests) {
-        polledAt = clock.millis();
-        hasWaitingRows = true;
-        isBusy = false; // before the read, so that a row which commits after the read wakes the loop
-
+    public long continuePass(Map<RosterId, Mark> loaded, RosterRequests requests) {
         if (!isInPass) {
-            passStartedAt = polledAt;
-            progressedWorkers = 0;
+            isInPass = true;
+            needsPass = false; // before the read, so that a fan-out which commits after the read gets another pass
+            passStartedAt = clock.millis();
+            hasPassProgressed = false;
         }
-        Set<RosterId> writable = new HashSet<>(loaded.keySet());
-        writable.removeIf(id -> !kinds.containsKey(id.kind()) || !kind(id).isWritable());
-        OutboxPage page = writable.isEmpty() ? OutboxPage.of(List.of()) : pages.read(writable, backoff);
+        OutboxPage page = pages.readPass(writable(loaded), backoff);
+        Map<WorkerId, WorkerRows> workers = apply(page, loaded, requests);
+        workers.forEach(this::recordTry);
+        // A full mailbox is in no hurry
+        hasPassProgressed |=
+                workers.values().stream().anyMatch(rows -> rows.hasProgressed() && !rows.waitsForMailbox());
+        isInPass = page.rest() == Rest.NEXT_PAGE;
+        boolean isStuck = isInPass
+                ? backoff.isFull() && workers.values().stream().noneMatch(WorkerRows::hasProgressed)
+                : !hasPassProgressed;
+        stuckAt = isStuck ? clock.millis() : 0;
+        if (!isInPass) {
+            backoff.endPass(passStartedAt, clock.millis());
+        }
+        if (page.rest() == Rest.NEXT_PASS) {
+            needsPass = true;
+        }
+        return hasPassProgressed ? SAVE_MILLIS : POLL_MILLIS;
+    }
 
+    private Set<RosterId> writable(Map<RosterId, Mark> loaded) {
+        return loaded.keySet().stream()
+                .filter(id -> kinds.containsKey(id.kind()) && kind(id).isWritable())
+                .collect(Collectors.toSet());
+    }
+
+    private void recordTry(WorkerId worker, WorkerRows rows) {
+        backoff.record(worker, rows, kind(worker.roster()).maxMessages(), clock.millis());
+    }
+
+    /** Returns how far each worker has come. */
+    private Map<WorkerId, WorkerRows> apply(OutboxPage page, Map<RosterId, Mark> loaded, RosterRequests requests) {
         Map<WorkerId, WorkerRows> workers = dueRows(page);
         Map<WorkerId, WorkerRows> rest = new LinkedHashMap<>(workers);
         Set<OutboxReceipt> repeats = findRepeats(page, workers.keySet());
         while (!rest.isEmpty()) {
-            rest.keySet()
-                    .removeIf(worker -> !writable.contains(worker.roster())
-                            || !kind(worker.roster()).isWritable());
+            rest.keySet().removeIf(worker -> !kind(worker.roster()).isWritable());
             applyNextRows(rest, repeats, loaded, requests);
             rest.values().removeIf(rows -> !rows.hasNext());
         }
-        long now = clock.millis();
-        workers.forEach((worker, rows) -> {
-            backoff.record(worker, rows, kind(worker.roster()).maxMessages(), now);
-            if (rows.hasProgressed() && !rows.waitsForMailbox()) { // a full mailbox is in no hurry
-                progressedWorkers++;
-            }
-        });
-        isInPass = page.rest() == OutboxPage.Rest.NEXT_PAGE;
-        if (isInPass) {
-            boolean isStuck = backoff.isFull() && workers.values().stream().noneMatch(WorkerRows::hasProgressed);
-            return isStuck ? WorkerBackoff.RETRY_MILLIS : 0;
-        }
-        if (page.rest() != OutboxPage.Rest.BACKLOG) {
-            backoff.endPass(passStartedAt, now);
-        }
-        isBusy = progressedWorkers >= BUSY_WORKERS;
-        hasWaitingRows = isBusy || page.rest() != OutboxPage.Rest.NONE || !backoff.isEmpty();
-        long pause = progressedWorkers > 0
-                ? SAVE_MILLIS
-                : page.rest() == OutboxPage.Rest.NEXT_PASS ? WorkerBackoff.RETRY_MILLIS : POLL_MILLIS;
-        return Math.min(pause, backoff.untilPass(now));
+        return workers;
     }
 
     private Map<WorkerId, WorkerRows> dueRows(OutboxPage page) {

@@ -2,7 +2,6 @@ package dev.dispatch.engine.store.outbox;
 
 import static dev.dispatch.grid.member.RecordCodec.recordType;
 
-import dev.dispatch.engine.cluster.protocol.CommitterQuery.WakeRelay;
 import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.grid.member.CompactType;
 import java.util.List;
@@ -17,11 +16,6 @@ public final class OutboxTypes {
                 recordType("dispatch.outbox-change", ApplyOutbox.Change.class),
                 recordType("dispatch.pending-row", PendingRow.class),
                 recordType("dispatch.worker-id", WorkerId.class),
-                new CompactType<>(
-                        "dispatch.wake-store",
-                        new WakeRelay(List.of()),
-                        in -> new WakeRelay(List.of(in.readArrayOfCompact("workers", WorkerId.class))),
-                        (out, wake) -> out.writeArrayOfCompact(
-                                "workers", wake.workers().toArray(WorkerId[]::new))));
+                recordType("dispatch.wake-relay", RelayNotifier.WakeUp.class));
     }
 }

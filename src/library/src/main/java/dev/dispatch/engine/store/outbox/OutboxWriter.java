@@ -2,28 +2,10 @@ package dev.dispatch.engine.store.outbox;
 
 import dev.dispatch.engine.cluster.KindRosters;
 import dev.dispatch.engine.model.OutboxRow;
-import dev.dispatch.engine.model.WorkerId;
-import dev.dispatch.worker.Workers;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Writes the rows of a kind to the outbox, and wakes the owners of their workers after the commit. Thread-safe. */
 public final class OutboxWriter {
-
-    private static final Logger log = LoggerFactory.getLogger(Workers.class);
-
-    private record WakeAfterCommit(RelayNotifier owners, WorkerId worker) implements CurrentTransaction.Action {
-
-        @Override
-        public void run(boolean isLate) {
-            if (isLate) {
-                log.error(
-                        "onCommit() was called in afterCommit(), where Spring commits nothing more; the change is lost if the pool has auto-commit off. Use REQUIRES_NEW or a @TransactionalEventListener");
-            }
-            owners.wake(Set.of(worker));
-        }
-    }
 
     private final OutboxInserter outbox;
     private final RelayNotifier owners;
@@ -43,7 +25,7 @@ public final class OutboxWriter {
             owners.wake(Set.of(row.workerId()));
         } else {
             outbox.add(row);
-            CurrentTransaction.afterCommit(new WakeAfterCommit(owners, row.workerId()));
+            AfterCommitActions.ofCurrentTransaction().wake(owners, row.workerId());
         }
         return true;
     }

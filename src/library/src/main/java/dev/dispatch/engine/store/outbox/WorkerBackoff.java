@@ -21,6 +21,7 @@ public final class WorkerBackoff {
     /** How soon a row is tried again whose worker was busy. */
     static final long RETRY_MILLIS = 200;
 
+    private static final long MIN_PAUSE_MILLIS = 20;
     private static final int MIN_QUOTA = 8;
 
     /** Bounds the memory of this class, because any number of workers can wait for a full heap. */
@@ -83,9 +84,12 @@ public final class WorkerBackoff {
 
     private static long pause(WorkerRows rows, int maxMessages, long withoutProgress) {
         PendingRow waiting = rows.waiting();
+        if (waiting == null && rows.hasProgressed()) {
+            return MIN_PAUSE_MILLIS; // only its quota has stopped the worker
+        }
         // A small mailbox is soon empty again
         long shortest = rows.waitsForMailbox()
-                ? Math.max(OutboxRelay.SAVE_MILLIS, Math.min(RETRY_MILLIS, maxMessages / 5))
+                ? Math.max(MIN_PAUSE_MILLIS, Math.min(RETRY_MILLIS, maxMessages / 5))
                 : RETRY_MILLIS;
         // A put holds its worker, whose turns must not wait long
         long longest = waiting != null && waiting.is(OutboxRow.Operation.PUT) ? RETRY_MILLIS : OutboxRelay.POLL_MILLIS;

@@ -11,6 +11,7 @@ final class WorkerRows {
     private final List<PendingRow> rows;
     private int done;
     private boolean hasProgressed;
+    private boolean hasRepeats;
     private boolean mustWait;
 
     /** There must be at least one row. */
@@ -45,6 +46,7 @@ final class WorkerRows {
     void record(ApplyOutbox.Result result) {
         mustWait |= result == ApplyOutbox.Result.WAITING;
         hasProgressed |= result == ApplyOutbox.Result.APPLIED;
+        hasRepeats |= result == ApplyOutbox.Result.REPEATED;
         done += mustWait ? 0 : 1;
     }
 
@@ -56,6 +58,11 @@ final class WorkerRows {
     /** Whether any row was applied for the first time. */
     boolean hasProgressed() {
         return hasProgressed;
+    }
+
+    /** Whether any row was applied before, so that it is read again until a save deletes it. */
+    boolean hasRepeats() {
+        return hasRepeats;
     }
 
     /** The first row that is not applied; null if there is none. */

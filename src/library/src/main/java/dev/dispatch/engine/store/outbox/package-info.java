@@ -6,7 +6,7 @@
  * ApplyOutbox}. The next save stores the worker and deletes the row in one transaction.
  *
  * <p>The rows of {@code afterTurn()} are inserted by the save of that turn. A message for a full mailbox stays in the outbox. {@link
- * OutboxCursor} and {@link WorkerBackoff} keep a fan-out or such a backlog from slowing other workers down.
+ * OutboxPass} and {@link WorkerBackoff} keep such a backlog from slowing other workers down.
  */
 @NullMarked
 package dev.dispatch.engine.store.outbox;

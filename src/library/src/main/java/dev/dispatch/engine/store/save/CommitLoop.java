@@ -18,16 +18,20 @@ import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.grid.store.StoreLoop;
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ErrorHandler;
 
@@ -51,6 +55,9 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     private static final long STANDBY_MILLIS = 250;
     private static final long MAX_BACKOFF_MILLIS = 1_000;
 
+    /** How many workers of wake-up calls can wait for the next step. A pass finds the rows of further workers. */
+    private static final int MAX_NAMED = 500;
+
     final OutageDetector outages;
     private final Housekeeping housekeeping;
     private final TurnSaveRate turnSaves;
@@ -64,8 +71,8 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     private final RosterLoader loader;
     private final ShutdownSave shutdownSave;
     private final RejectionBackoff rejections = new RejectionBackoff();
-    private final AtomicBoolean isRelayRequested = new AtomicBoolean();
-    private final AtomicBoolean hasClusterChanged = new AtomicBoolean();
+    private final BlockingQueue<WorkerId> named = new ArrayBlockingQueue<>(MAX_NAMED);
+    private final AtomicBoolean isReviewRequested = new AtomicBoolean();
 
     private volatile @Nullable Instances instances;
     private volatile @Nullable Acknowledgments acknowledgments;
@@ -138,10 +145,18 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         }
     }
 
-    /** Requests a review, because rosters may have moved, or the permit has changed. Any thread may call it. */
+    /** Requests a review with a pass over the outbox, such as because rosters may have moved. Any thread may call it. */
     public void requestReview() {
-        hasClusterChanged.set(true);
+        requestPass();
+        isReviewRequested.set(true);
         wakeUp();
+    }
+
+    private void requestPass() {
+        Relay outbox = relay;
+        if (outbox != null) {
+            outbox.requestPass();
+        }
     }
 
     @Override
@@ -175,18 +190,12 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         }
     }
 
-    @Override
-    public boolean requestRelay(Collection<WorkerId> workers) {
-        Relay outbox = relay;
-        if (outbox != null) {
-            outbox.prefer(workers);
+    /** Asks the loop to apply the rows that the outbox has for these workers, or for all workers if none is given. Any thread may call it. */
+    public void requestRelay(Collection<WorkerId> workers) {
+        if (workers.isEmpty() || !workers.stream().allMatch(named::offer)) {
+            requestReview();
         }
-        isRelayRequested.set(true);
-        boolean isNeeded = outbox == null || !outbox.isBusy();
-        if (isNeeded) {
-            wakeUp();
-        }
-        return isNeeded;
+        wakeUp();
     }
 
     /**
@@ -229,6 +238,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     protected long loadAndSave(boolean isLast) {
         if (maintenance.isRequested()) {
             comparison.requestWithin(0); // a save that has failed may have committed all the same
+            requestPass(); // the failure may have dropped the workers of wake-up calls
         }
         Permit permit = instances().gate().permit();
         if (!permit.isGranted()) {
@@ -237,7 +247,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         if (isLast) {
             return shutdownSave.step(permit) ? DONE : RETRY_MILLIS;
         }
-        boolean isReview = hasClusterChanged.getAndSet(false) || nextReview.isDue();
+        boolean isReview = isReviewRequested.getAndSet(false) || nextReview.isDue();
         if (isReview) {
             review(permit);
         }
@@ -314,17 +324,24 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         if (outbox == null) {
             return;
         }
-        if (outbox.isBusy() && !isReview) {
-            nextReview.shortenTo(Relay.MAX_BUSY_MILLIS); // a review that fails does not reach the relay
-            return;
+        if (isReview && outbox.untilPass() == 0) {
+            nextReview.shortenTo(outbox.continuePass(storedMarks(rosters.own(), permit), requests));
         }
-        if (isRelayRequested.getAndSet(false) || (isReview && outbox.isDue())) {
-            // A summary has the mark too. But equal requests share a late answer, so the relay would take that of the
-            // review
-            Map<RosterId, Mark> storedMarks = requests.submit(
-                    new TreeSet<>(rosters.own()),
-                    id -> new WorkerCommand.IfCompared<>(permit.since(), new WorkerCommand.FindStoredMark()));
-            nextReview.shortenTo(outbox.apply(storedMarks, requests));
+        Set<WorkerId> workers = new HashSet<>();
+        if (named.drainTo(workers) > 0) {
+            Set<RosterId> ids = workers.stream().map(WorkerId::roster).collect(Collectors.toSet());
+            ids.retainAll(rosters.own());
+            nextReview.shortenTo(outbox.applyWorkers(workers, storedMarks(ids, permit), requests));
         }
+        if (isReview || !workers.isEmpty()) {
+            nextReview.shortenTo(outbox.untilPass());
+        }
+    }
+
+    /** A summary has the mark too. But equal requests share a late answer, so the relay would take that of the review. */
+    private Map<RosterId, Mark> storedMarks(Set<RosterId> ids, Permit permit) {
+        return requests.submit(
+                new TreeSet<>(ids),
+                id -> new WorkerCommand.IfCompared<>(permit.since(), new WorkerCommand.FindStoredMark()));
     }
 }

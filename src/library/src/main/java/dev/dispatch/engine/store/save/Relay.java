@@ -3,31 +3,26 @@ package dev.dispatch.engine.store.save;
 import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.grid.roster.RosterId;
-import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 
 /**
- * Carries changes that wait in the database, such as rows of the outbox, into the rosters. The {@link CommitLoop} calls it on its own thread,
- * between two saves.
+ * Carries the rows of the outbox into the rosters. The {@link CommitLoop} calls it on its own thread, between two saves.
+ *
+ * <p>{@code storedMarks} are the rosters that may be changed, each with the mark of its last save. The methods that apply rows return how long
+ * their save may wait. Times are in milliseconds.
  */
 public interface Relay {
 
-    /** The longest pause of a {@linkplain #isBusy busy} relay. */
-    long MAX_BUSY_MILLIS = 150;
+    /** Applies the rows of workers that wake-up calls have named. A pass finds the rows that remain. */
+    long applyWorkers(Set<WorkerId> named, Map<RosterId, Mark> storedMarks, RosterRequests requests);
 
-    /** Whether changes may be waiting, although nobody has announced any. May ask the database. */
-    boolean isDue();
+    /** Makes a pass over the whole outbox due. Any thread may call it. */
+    void requestPass();
 
-    /** Whether changes arrive so fast that the relay polls for them in batches, and needs no announcements. Any thread may ask. */
-    boolean isBusy();
+    /** The time until the next page of a pass is due. */
+    long untilPass();
 
-    /** Lets the changes of these workers overtake a backlog. Best effort. Any thread may call it. */
-    void prefer(Collection<WorkerId> workers);
-
-    /**
-     * Applies some of the waiting changes, and returns the longest time until the loop should save them and ask again, in milliseconds.
-     *
-     * @param storedMarks the rosters of this instance that may be changed, each with the mark of its last save
-     */
-    long apply(Map<RosterId, Mark> storedMarks, RosterRequests requests);
+    /** Applies the next page of a pass. A save must come first, so that the page has no rows which are applied already. */
+    long continuePass(Map<RosterId, Mark> storedMarks, RosterRequests requests);
 }

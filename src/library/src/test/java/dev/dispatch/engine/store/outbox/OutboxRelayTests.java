@@ -52,7 +52,7 @@ class OutboxRelayTests {
                 .mapToObj(id -> row("Ada", id, id < 3))
                 .toList();
 
-        relay(page, kind).apply(Map.of(ROSTER, stored), requests);
+        relay(page, kind).continuePass(Map.of(ROSTER, stored), requests);
 
         assertThat(Objects.requireNonNull(roster.checkpoint()).receipts()).hasSize(applied);
     }
@@ -69,17 +69,15 @@ class OutboxRelayTests {
                 .mapToObj(id -> row("worker-" + id, id, false))
                 .toList();
 
-        relay(page, kind).apply(Map.of(ROSTER, Mark.NONE), requests);
+        relay(page, kind).continuePass(Map.of(ROSTER, Mark.NONE), requests);
 
         verify(requests).submit(any(), any(), eq(graceMillis));
     }
 
     private static OutboxRelay relay(List<PendingRow> page, OutboxRelay.Kind kind) {
-        return new OutboxRelay(
-                (rosters, backoff) -> OutboxPage.of(page),
-                (rows, now) -> Set.of(),
-                Map.of(ROSTER.kind(), kind),
-                InstantSource.system());
+        OutboxRelay.PageReader pages = mock();
+        when(pages.readPass(any(), any())).thenReturn(OutboxPage.of(page));
+        return new OutboxRelay(pages, (rows, now) -> Set.of(), Map.of(ROSTER.kind(), kind), InstantSource.system());
     }
 
     private static PendingRow row(String name, int id, boolean isFollowed) {

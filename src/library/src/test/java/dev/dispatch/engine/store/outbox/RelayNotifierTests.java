@@ -1,71 +1,50 @@
 package dev.dispatch.engine.store.outbox;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyInt;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import com.hazelcast.cluster.Member;
 import dev.dispatch.engine.cluster.KindRosters;
-import dev.dispatch.engine.cluster.protocol.CommitterQuery.WakeRelay;
 import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.store.outbox.RelayNotifier.WakeUp;
 import dev.dispatch.grid.roster.RosterId;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RelayNotifierTests {
+
     private final KindRosters rosters = mock();
     private final RelayNotifier notifier = new RelayNotifier(rosters);
-    private final List<Integer> called = new CopyOnWriteArrayList<>();
+    private final Member even = mock();
+    private final Member odd = mock();
 
-    /** One member owns the even rosters, and another one the odd rosters. Neither answers. */
     @BeforeEach
-    void twoSilentOwners() {
-        List<Member> owners = List.of(mock(Member.class), mock(Member.class));
-        when(rosters.owner(anyInt())).then(call -> Optional.of(owners.get(call.<Integer>getArgument(0) % 2)));
-        when(rosters.submit(anyInt(), any(WakeRelay.class))).then(call -> {
-            called.add(call.getArgument(0));
-            return new CompletableFuture<>();
-        });
+    void twoOwners() {
+        when(rosters.owner(anyInt())).then(call -> Optional.of(call.<Integer>getArgument(0) % 2 == 0 ? even : odd));
     }
 
     @Test
-    void silentOwnerDoesNotDelayTheCallToAnother() {
-        notifier.wake(Set.of(worker(0)));
-        notifier.wake(Set.of(worker(1)));
+    void eachOwnerGetsOneCallWithItsWorkers() {
+        notifier.wake(new LinkedHashSet<>(List.of(worker(0), worker(1), worker(2))));
 
-        assertThat(called).containsExactly(0, 1);
+        verify(rosters).tell(even, new WakeUp(List.of(worker(0), worker(2))));
+        verify(rosters).tell(odd, new WakeUp(List.of(worker(1))));
     }
 
     @Test
-    void workersOfOneOwnerShareACall() {
-        notifier.wake(Set.of(worker(0), worker(2), worker(4)));
+    void callForAFanOutNamesNoWorker() {
+        notifier.wake(IntStream.rangeClosed(0, RelayNotifier.MAX_NAMED)
+                .mapToObj(number -> worker(2 * number))
+                .collect(Collectors.toSet()));
 
-        assertThat(called).hasSize(1);
-    }
-
-    @Test
-    void commitDuringACallGetsAnotherCall() {
-        notifier.wake(Set.of(worker(0)));
-        notifier.wake(Set.of(worker(2)));
-
-        await().untilAsserted(() -> assertThat(called).containsExactly(0, 2));
-    }
-
-    @Test
-    void commitsShareCalls() {
-        for (int commit = 0; commit < 100; commit++) {
-            notifier.wake(Set.of(worker(0)));
-        }
-
-        assertThat(called).hasSizeLessThan(100);
+        verify(rosters).tell(even, new WakeUp(List.of()));
     }
 
     private static WorkerId worker(int key) {

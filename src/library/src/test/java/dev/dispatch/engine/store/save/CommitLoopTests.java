@@ -12,6 +12,7 @@ import static org.mockito.Mockito.when;
 import dev.dispatch.engine.cluster.FakeCluster;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.store.SimulatedRows;
 import dev.dispatch.engine.store.SimulatedTable;
 import dev.dispatch.grid.cluster.Meters;
@@ -22,11 +23,15 @@ import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.grid.store.StoreLoop;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.ReflectionUtils;
 
 /** Single steps of the loop, with one roster and a model of the database. */
@@ -89,25 +94,66 @@ class CommitLoopTests {
         loop.setRelay(relay);
         cluster.delayAnswersTo(SaveCommand.Summarize.class);
 
-        loop.requestRelay(List.of());
         review();
 
-        verify(relay).apply(eq(Map.of(ROSTER, rows.mark(ROSTER))), any());
+        verify(relay).continuePass(eq(Map.of(ROSTER, rows.mark(ROSTER))), any());
     }
 
     @Test
-    void busyRelayWaitsForTheNextReview() {
+    void workersOfWakeUpCallsShareAPageAndWaitForNoReview() {
         Relay relay = mock();
-        when(relay.isBusy()).thenReturn(true);
+        review();
+        loop.setRelay(relay);
+        Set<WorkerId> workers = Set.of(new WorkerId(ROSTER, "Ada"), new WorkerId(ROSTER, "Bob"));
+
+        workers.forEach(worker -> loop.requestRelay(List.of(worker)));
+        loop.step(false);
+
+        verify(relay).applyWorkers(eq(workers), eq(Map.of(ROSTER, rows.mark(ROSTER))), any());
+        verify(relay, never()).requestPass();
+        verify(relay, never()).continuePass(any(), any());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 501})
+    void wakeUpCallForNoOrTooManyWorkersBeginsAPass(int workers) {
+        Relay relay = mock();
         review();
         loop.setRelay(relay);
 
-        assertThat(loop.requestRelay(List.of())).isFalse();
+        loop.requestRelay(Collections.nCopies(workers, new WorkerId(ROSTER, "Ada")));
         loop.step(false);
-        verify(relay, never()).apply(any(), any());
 
+        verify(relay).requestPass();
+        verify(relay).continuePass(any(), any());
+    }
+
+    @Test
+    void earlyReviewKeepsTheTimeOfTheNextPass() {
+        Relay relay = mock();
+        when(relay.untilPass()).thenReturn(150L);
         review();
-        verify(relay).apply(any(), any());
+        loop.setRelay(relay);
+
+        loop.requestReview();
+
+        assertThat(loop.step(false)).isLessThanOrEqualTo(151);
+        verify(relay, never()).continuePass(any(), any());
+    }
+
+    @Test
+    void passFindsTheWorkersOfAFailedRead() {
+        Relay relay = mock();
+        when(relay.applyWorkers(any(), any(), any())).thenThrow(new StoreException("No connection", false));
+        review();
+        loop.setRelay(relay);
+        loop.requestRelay(List.of(new WorkerId(ROSTER, "Ada")));
+        loop.step(false);
+
+        loop.step(false);
+
+        verify(relay).requestPass();
+        verify(relay).continuePass(any(), any());
     }
 
     @Test

@@ -1,0 +1,79 @@
+package dev.dispatch.engine.store.outbox;
+
+import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.store.outbox.OutboxIndex.Entry;
+import dev.dispatch.engine.store.outbox.OutboxIndex.Position;
+import dev.dispatch.engine.store.outbox.OutboxPage.Rest;
+import dev.dispatch.grid.roster.RosterId;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * One pass over the outbox, worker by worker. It takes the first rows of each worker, and jumps over the others in the index. So its cost
+ * does not depend on the length of a backlog. Not thread-safe.
+ */
+final class OutboxPass {
+
+    /** It is cheaper to read fewer rows than this than to jump over them. */
+    static final int FEW_ROWS = 32;
+
+    /** The limit for one page, because calls wait for their save meanwhile. */
+    static final int MAX_QUERIES = 64;
+
+    private final WorkerBackoff backoff;
+
+    private Position position = Position.START;
+    private int windowSize = FEW_ROWS;
+
+    /** Workers with only later rows wait for the next pass. Otherwise a steady stream of new names could keep this pass from ending. */
+    private long lastId = Long.MAX_VALUE;
+
+    /** A full page may lack rows of its last workers. */
+    private boolean hadFullPage;
+
+    OutboxPass(WorkerBackoff backoff) {
+        this.backoff = backoff;
+    }
+
+    /** Adds the rows of the next workers of these rosters to a page. */
+    Rest fill(PageBuilder page, Set<RosterId> rosters, long now) {
+        for (int window = 0; window < MAX_QUERIES && !page.isFull(); window++) {
+            boolean hasMore = readWindow(page, rosters, now);
+            hadFullPage |= page.isFull();
+            if (!hasMore) {
+                return hadFullPage ? Rest.NEXT_PASS : Rest.NONE;
+            }
+        }
+        if (lastId == Long.MAX_VALUE) {
+            lastId = page.index.lastId();
+        }
+        return Rest.NEXT_PAGE;
+    }
+
+    /** Chooses among the next entries of the index. Returns false at its end. */
+    private boolean readWindow(PageBuilder page, Set<RosterId> rosters, long now) {
+        int size = windowSize;
+        Set<String> kinds = rosters.stream().map(RosterId::kind).collect(Collectors.toSet());
+        List<Entry> window = page.index.entries(position, kinds, size);
+        for (List<Entry> entries : Entry.byWorker(window).values()) {
+            WorkerId worker = entries.get(0).worker();
+            long firstId = entries.get(0).id();
+            int quota =
+                    rosters.contains(worker.roster()) && firstId <= lastId ? backoff.quota(worker, firstId, now) : 0;
+            boolean isCutOff =
+                    window.size() == size && worker.equals(window.get(size - 1).worker());
+            if (isCutOff && quota > 0) {
+                page.addFromBacklog(worker, quota);
+            } else {
+                page.add(entries, quota);
+            }
+            position = Position.after(worker);
+            windowSize = Math.max(FEW_ROWS, Math.min(OutboxRelay.PAGE, 2 * (size - entries.size())));
+            if (!page.hasRoom()) {
+                return true;
+            }
+        }
+        return window.size() == size;
+    }
+}

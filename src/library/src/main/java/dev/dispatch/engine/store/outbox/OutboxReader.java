@@ -1,0 +1,62 @@
+package dev.dispatch.engine.store.outbox;
+
+import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.store.outbox.OutboxIndex.Entry;
+import dev.dispatch.engine.store.outbox.OutboxPage.Rest;
+import dev.dispatch.grid.roster.RosterId;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the pages of the relay from the {@link OutboxTable}. Not thread-safe. */
+final class OutboxReader implements OutboxRelay.PageReader {
+
+    private final OutboxTable table;
+    private final InstantSource clock;
+    private final LastRowsCache lastRows = new LastRowsCache();
+
+    private @Nullable OutboxPass pass;
+
+    OutboxReader(OutboxTable table, InstantSource clock) {
+        this.table = table;
+        this.clock = clock;
+    }
+
+    @Override
+    public OutboxPage readWorkers(Set<WorkerId> workers) {
+        return read(page -> {
+            int limit = OutboxRelay.PAGE + 1;
+            List<Entry> entries = page.index.entries(workers, limit);
+            if (entries.size() == limit) { // the backlog of one worker may hide the others
+                workers.stream()
+                        .limit(OutboxPass.MAX_QUERIES)
+                        .forEach(worker -> page.addFromBacklog(worker, OutboxPass.FEW_ROWS));
+                return Rest.NEXT_PASS;
+            }
+            Entry.byWorker(entries).forEach((worker, some) -> page.add(some, workers.contains(worker) ? limit : 0));
+            return page.hasRoom() ? Rest.NONE : Rest.NEXT_PASS;
+        });
+    }
+
+    @Override
+    public OutboxPage readPass(Set<RosterId> rosters, WorkerBackoff backoff) {
+        OutboxPass present = pass != null ? pass : new OutboxPass(backoff);
+        pass = null; // a failure ends the pass
+        if (rosters.isEmpty()) {
+            return OutboxPage.of(List.of());
+        }
+        OutboxPage page = read(next -> present.fill(next, rosters, clock.millis()));
+        pass = page.rest() == Rest.NEXT_PAGE ? present : null;
+        return page;
+    }
+
+    private OutboxPage read(Function<PageBuilder, Rest> fill) {
+        lastRows.expire(clock.millis());
+        return table.read(index -> {
+            PageBuilder page = new PageBuilder(index, lastRows, clock.millis());
+            return page.build(fill.apply(page));
+        });
+    }
+}

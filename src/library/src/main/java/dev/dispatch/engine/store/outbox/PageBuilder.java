@@ -1,0 +1,67 @@
+package dev.dispatch.engine.store.outbox;
+
+import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.store.outbox.OutboxIndex.Entry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Chooses the rows of one {@link OutboxPage} from entries of the index, and then reads them. Not thread-safe. */
+final class PageBuilder {
+
+    /** A page ends with the row that exceeds this size. */
+    private static final int MAX_BYTES = 4 << 20;
+
+    final OutboxIndex index;
+    private final LastRowsCache lastRows;
+    private final long now;
+
+    /** The ids of the page, each with the last rows of its worker. */
+    private final Map<Long, LastRows> chosen = new HashMap<>();
+
+    private long bytes;
+
+    PageBuilder(OutboxIndex index, LastRowsCache lastRows, long now) {
+        this.index = index;
+        this.lastRows = lastRows;
+        this.now = now;
+    }
+
+    /** Adds the first rows of a worker, given all its entries. */
+    void add(List<Entry> entries, int quota) {
+        add(entries, quota, LastRows.NONE);
+    }
+
+    /** Adds the first rows of a worker that may have any number of rows. */
+    void addFromBacklog(WorkerId worker, int quota) {
+        List<Entry> entries = index.entries(worker, quota + 1);
+        add(entries, quota, entries.size() > quota ? lastRows.find(index, worker, now) : LastRows.NONE);
+    }
+
+    private void add(List<Entry> entries, int quota, LastRows beyond) {
+        LastRows last = entries.stream()
+                .map(entry -> LastRows.of(entry.id(), entry.operation()))
+                .reduce(beyond, LastRows::merge);
+        for (int next = 0; next < Math.min(quota, entries.size()) && hasRoom(); next++) {
+            chosen.put(entries.get(next).id(), last);
+            bytes += entries.get(next).bytes();
+        }
+    }
+
+    boolean hasRoom() {
+        return bytes < MAX_BYTES;
+    }
+
+    boolean isFull() {
+        return chosen.size() >= OutboxRelay.PAGE || !hasRoom();
+    }
+
+    OutboxPage build(OutboxPage.Rest rest) {
+        List<PendingRow> rows = index.rows(chosen.keySet()).stream()
+                .map(row -> row.before(
+                        Objects.requireNonNull(chosen.get(row.receipt().id()))))
+                .toList();
+        return new OutboxPage(rows, rest);
+    }
+}

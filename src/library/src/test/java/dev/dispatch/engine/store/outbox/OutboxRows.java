@@ -1,0 +1,20 @@
+package dev.dispatch.engine.store.outbox;
+
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.sql.Database;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+
+/** Reads the outbox for tests, with the queries of the relay. */
+public final class OutboxRows {
+
+    private OutboxRows() {}
+
+    /** The first page of a pass over one roster. */
+    public static List<PendingRow> of(Database database, RosterId roster) {
+        return new OutboxReader(new OutboxTable(database), InstantSource.system())
+                .readPass(Set.of(roster), new WorkerBackoff())
+                .rows();
+    }
+}
