@@ -137,13 +137,16 @@ public record Exchange(
         }
     }
 
-    /** Listens to a roster between two exchanges of its home. Runs on the partition thread, so it must not block. */
+    /** Listens to a roster until the next exchange of its home. Runs on the partition thread, so it must not block. */
     public interface Watcher {
         /** A turn is due at this time, earlier than the last answer or call said. */
         void dueAt(long time);
 
         /** A message can be handled, or there are {@link RosterNews}. The next exchange should not wait for a batch. */
         default void needsExchange() {}
+
+        /** A change must not be written behind. This call also comes during an exchange, so that both wait for the backups at the same time. */
+        default void needsSave() {}
 
         /** The attempt with this token must not begin any more, because its worker was paused or terminated. */
         void withdrawn(long token);

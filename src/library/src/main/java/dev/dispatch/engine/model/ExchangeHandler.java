@@ -72,7 +72,7 @@ final class ExchangeHandler {
         versions.setInMinority(request.isInMinority());
 
         // The answer has the next deadline, so the changes below need no announcement
-        home.beginExchange(watcher != null);
+        home.beginExchange(watcher);
         messages.expire(exchange.now());
         long[] revoked = attempts.reconcile(exchange);
         Answer answer = dueTurns.handOut(exchange, request, revoked)

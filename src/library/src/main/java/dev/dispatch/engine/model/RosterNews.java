@@ -9,14 +9,12 @@ import java.util.List;
  *
  * @param gaveUp the workers whose turns have used up their attempts
  * @param replies for waiting callers. With a store, the next save sends them too
- * @param needsSave whether a change must not be written behind
  * @param hasFollowUps whether a roster without a store has {@linkplain MessageHandler#followUps follow-ups}. An answer says so for new ones, and then once a second.
  *     With a store, whether it has {@linkplain MessageHandler#unchecked keys to check}
  */
-public record RosterNews(
-        List<Envelope> deadLetters, List<GaveUp> gaveUp, List<Reply> replies, boolean needsSave, boolean hasFollowUps) {
+public record RosterNews(List<Envelope> deadLetters, List<GaveUp> gaveUp, List<Reply> replies, boolean hasFollowUps) {
 
-    public static final RosterNews NONE = new RosterNews(List.of(), List.of(), List.of(), false, false);
+    public static final RosterNews NONE = new RosterNews(List.of(), List.of(), List.of(), false);
 
     public record GaveUp(String name, int attempts, String failure) {}
 }

@@ -22,12 +22,11 @@ final class TurnLoopNotifier {
 
     private boolean hasAskedForExchange;
 
-    /** Whether an exchange of the home is running, whose answer takes the news. */
-    private boolean isAnswering;
+    /** The watcher of the running exchange of the home, whose answer takes the news; else null. */
+    private @Nullable Watcher answered;
 
     private final List<RosterNews.GaveUp> gaveUp = new ArrayList<>();
     private final List<Reply> replies = new ArrayList<>();
-    private boolean needsSave;
 
     boolean hasWatcher() {
         return watcher != null;
@@ -37,13 +36,13 @@ final class TurnLoopNotifier {
         this.watcher = watcher;
         announced = knownDeadline;
         hasAskedForExchange = false;
-        isAnswering = false;
+        answered = null;
     }
 
-    /** Stops the notifications until {@link #attach}. Collects news meanwhile, unless this is a backup. */
-    void beginExchange(boolean isWatched) {
+    /** Stops all notifications but {@link #askForSave} until {@link #attach}. Collects news meanwhile, unless this is a backup. */
+    void beginExchange(@Nullable Watcher next) {
         watcher = null;
-        isAnswering = isWatched;
+        answered = next;
     }
 
     /** Tells the watcher that this roster object is no longer in use here, and detaches it. */
@@ -95,26 +94,28 @@ final class TurnLoopNotifier {
     }
 
     void askForSave() {
-        report(() -> needsSave = true);
+        Watcher present = watcher != null ? watcher : answered;
+        if (present != null) {
+            present.needsSave();
+        }
+        askForExchange(); // without a store, its answer reports the follow-ups
     }
 
     private void report(Runnable note) {
-        if (watcher != null || isAnswering) {
+        if (watcher != null || answered != null) {
             note.run();
             askForExchange();
         }
     }
 
     RosterNews takeNews(List<Envelope> deadLetters, boolean hasFollowUps) {
-        if (!needsSave && !hasFollowUps && deadLetters.isEmpty() && gaveUp.isEmpty() && replies.isEmpty()) {
+        if (!hasFollowUps && deadLetters.isEmpty() && gaveUp.isEmpty() && replies.isEmpty()) {
             return RosterNews.NONE;
         }
-        RosterNews news =
-                new RosterNews(deadLetters, List.copyOf(gaveUp), List.copyOf(replies), needsSave, hasFollowUps);
+        RosterNews news = new RosterNews(deadLetters, List.copyOf(gaveUp), List.copyOf(replies), hasFollowUps);
 
         gaveUp.clear();
         replies.clear();
-        needsSave = false;
         return news;
     }
 }

@@ -2,8 +2,10 @@ package dev.dispatch.engine.turn;
 
 /**
  * Batches the exchanges of a busy kind into rounds, because an exchange costs about the same whatever it carries. A turn or result
- * that becomes due after a round waits for the next round. The busier the kind, the further apart are its rounds, so a quiet kind
- * does not wait. A backlog does not wait either, because its turns were already due in the last round.
+ * that becomes due after a round waits for the next round. The busier the kind, the further apart are its rounds, and a quiet kind
+ * has none. A backlog does not wait either, because its turns were already due in the last round.
+ *
+ * <p>Nobody waits for most results. So even in a quiet kind, a result waits briefly for an exchange that later turns need anyway.
  *
  * <p>Times are in epoch milliseconds. Not thread-safe.
  */
@@ -12,6 +14,9 @@ final class ExchangeRounds {
 
     /** At least this many rounds fit into the shortest recent pause of a worker. */
     private static final int ROUNDS_PER_PAUSE = 16;
+
+    /** Up to so many turns a second, a round would carry about one turn for each roster, and so save no exchange. */
+    private static final int QUIET_TURNS = 200;
 
     private static final long WINDOW_MILLIS = 1_000;
 
@@ -55,9 +60,9 @@ final class ExchangeRounds {
         return now == roundAt && nextRoundAt() > now ? now + 1 : now;
     }
 
-    /** Until when a result may wait for an exchange that later turns need anyway: two rounds. */
-    long latestDelivery(long now) {
-        return now + 2 * spacing();
+    /** The deadline to give to a result. Its worker cannot take the next turn before the result is delivered. */
+    long deliveryDeadline(long nextTurnAt, long now) {
+        return Math.max(earliestDeadline(now), Math.min(nextTurnAt, now + bounded(turnsPerSecond() / 2)));
     }
 
     long lastRoundAt() {
@@ -66,12 +71,15 @@ final class ExchangeRounds {
 
     /** The earliest time of the next round. */
     long nextRoundAt() {
-        return roundAt + spacing();
+        return roundAt + bounded(Math.max(0, turnsPerSecond() - QUIET_TURNS) / 2);
     }
 
-    private long spacing() {
-        long byLoad = Math.max(present.turns, previous.turns); // a millisecond for each turn a second
+    private int turnsPerSecond() {
+        return Math.max(present.turns, previous.turns);
+    }
+
+    private long bounded(long millis) {
         long byPause = Math.min(present.shortestPause, previous.shortestPause) / ROUNDS_PER_PAUSE;
-        return Math.min(MAX_SPACING_MILLIS, Math.min(byLoad, byPause));
+        return Math.min(MAX_SPACING_MILLIS, Math.min(millis, byPause));
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ErrorHandler;
 
-/** Acts on the {@link RosterNews} of a kind: asks for saves, logs what was given up, and tells the listener. Only the thread of the {@link TurnLoop} calls it. */
+/** Acts on the {@link RosterNews} of a kind: logs what was given up, and tells the listener. Only the thread of the {@link TurnLoop} calls it. */
 final class NewsHandler {
     private final WorkerKind<?> kind;
     private final KindRosterClient client;
@@ -44,9 +44,6 @@ final class NewsHandler {
         if (news.equals(RosterNews.NONE)) {
             return;
         }
-        if (news.needsSave() && committer != null) {
-            committer.requestSave(kind.name(), roster);
-        }
         news.deadLetters().forEach(this::logDeadLetter);
         news.gaveUp().forEach(this::logGaveUp);
         try {
@@ -63,7 +60,7 @@ final class NewsHandler {
     }
 
     private static RosterNews withoutReplies(RosterNews news) {
-        return new RosterNews(news.deadLetters(), news.gaveUp(), List.of(), news.needsSave(), news.hasFollowUps());
+        return new RosterNews(news.deadLetters(), news.gaveUp(), List.of(), news.hasFollowUps());
     }
 
     private void logDeadLetter(Envelope letter) {

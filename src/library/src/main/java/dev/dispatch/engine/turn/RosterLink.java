@@ -113,12 +113,10 @@ final class RosterLink {
         return Math.max(forecast.sampleLongestWait(isOwn, now), attempts.longestWait(now));
     }
 
-    /** Buffers a result until {@code dueAt}. If an exchange will fetch turns by {@code latestAt}, the result waits for it. An urgent result never waits. */
-    void addResult(RunningTurn<?> turn, long dueAt, long latestAt) {
+    /** Buffers a result until the next exchange, which is due at this time at the latest. An urgent result never waits. */
+    void addResult(RunningTurn<?> turn, long dueAt) {
         attempts.remove(turn);
-        boolean sharesExchange =
-                hasDueTurns(Math.min(latestAt, turn.result().next().at()));
-        deliverAt = Math.min(deliverAt, sharesExchange ? Math.max(dueAt, nextTurnAt()) : dueAt);
+        deliverAt = Math.min(deliverAt, dueAt);
         undelivered.add(turn.result());
         needsSync |= turn.isUrgent();
     }

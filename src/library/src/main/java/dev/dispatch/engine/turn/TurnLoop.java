@@ -273,11 +273,12 @@ public final class TurnLoop<S> {
             if (hasFailed && isStopping && !isEndingTurns) {
                 link.giveBackAfterMove(turn);
             } else if (!isEndingTurns) {
-                link.addResult(turn, rounds.earliestDeadline(now), rounds.latestDelivery(now));
+                link.addResult(
+                        turn, rounds.deliveryDeadline(turn.result().next().at(), now));
             } else if (hasFailed) {
                 link.giveBack(turn); // the stop may have caused the failure, so another instance retries at once
             } else {
-                link.addResult(turn, now, now);
+                link.addResult(turn, now);
             }
             metrics.count(turn, now);
             if (!turn.isMessage()) {
@@ -299,6 +300,13 @@ public final class TurnLoop<S> {
             @Override
             public void needsExchange() {
                 events.execute(() -> link.onExchangeNeeded(tokenOfExchange, rounds.lastRoundAt(), clock.millis()));
+            }
+
+            @Override
+            public void needsSave() {
+                if (committer != null) {
+                    committer.requestSave(kind.name(), link.key);
+                }
             }
 
             @Override

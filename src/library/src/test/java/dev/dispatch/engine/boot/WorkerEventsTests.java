@@ -19,7 +19,7 @@ import org.springframework.context.ApplicationEventPublisher;
 
 class WorkerEventsTests {
     private static final RosterNews GAVE_UP =
-            new RosterNews(List.of(), List.of(new RosterNews.GaveUp("Ada", 3, "broken")), List.of(), false, false);
+            new RosterNews(List.of(), List.of(new RosterNews.GaveUp("Ada", 3, "broken")), List.of(), false);
 
     private final Queue<Object> heard = new ConcurrentLinkedQueue<>();
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
@@ -35,7 +35,7 @@ class WorkerEventsTests {
             }
         };
         try (WorkerEvents events = new WorkerEvents(throwing, failures::add)) {
-            events.on("accounts", 0, new RosterNews(List.of(letter), GAVE_UP.gaveUp(), List.of(), false, false));
+            events.on("accounts", 0, new RosterNews(List.of(letter), GAVE_UP.gaveUp(), List.of(), false));
 
             await().untilAsserted(() -> assertThat(heard)
                     .containsExactly(

@@ -20,11 +20,27 @@ class ExchangeRoundsTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 60000, 0", "80, 60000, 80", "5000, 60000, 125", "5000, 160, 10", "5000, 0, 0", "5000, -700, 0"})
+    @CsvSource({
+        "0, 60000, 0",
+        "200, 60000, 0",
+        "300, 60000, 50",
+        "5000, 60000, 125",
+        "5000, 160, 10",
+        "5000, 0, 0",
+        "5000, -700, 0"
+    })
     void spacingGrowsWithLoadAndPause(int turns, long pause, long spacing) {
         roundAfter(turns, pause);
 
         assertThat(rounds.nextRoundAt()).isEqualTo(NOW + spacing);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 60000, 0", "80, 60000, 40", "5000, 60000, 125", "80, 30, 30", "80, -700, 0"})
+    void resultWaitsForOtherExchangesButNotBeyondItsNextTurn(int turns, long pause, long wait) {
+        roundAfter(turns, 60_000);
+
+        assertThat(rounds.deliveryDeadline(NOW + pause, NOW)).isEqualTo(NOW + wait);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
@@ -29,7 +30,7 @@ class MessageExchangeTests {
     void messagesDoNotWaitForTheRoundsOfABusyKind() {
         loop.schedule = state -> Schedule.every(Duration.ofHours(1));
         loop.enlist("Ada");
-        IntStream.range(0, 150).forEach(number -> loop.enlist("Site " + number));
+        IntStream.range(0, 500).forEach(number -> loop.enlist("Site " + number));
         loop.start();
         loop.pass(130);
         List<Runnable> slowThreads = new ArrayList<>();
@@ -104,5 +105,19 @@ class MessageExchangeTests {
 
         verify(committer).requestSave("notes", LoopFixture.ROSTER);
         assertThat(loop.replies()).hasSize(replies);
+    }
+
+    @Test
+    void saveOfAResultDoesNotWaitForTheAnswerToItsExchange() {
+        Committer committer = mock();
+        loop.committer = committer;
+        loop.onMessage = turn -> loop.afterExchange = () -> loop.now += 1;
+        loop.send("a");
+        List<Long> requestedAt = new ArrayList<>();
+        doAnswer(call -> requestedAt.add(loop.now)).when(committer).requestSave("notes", LoopFixture.ROSTER);
+
+        loop.start();
+
+        assertThat(requestedAt).containsExactly(loop.now - 1);
     }
 }

@@ -53,9 +53,9 @@ enum PlantedBug {
     /** Slow is not away: all statements of a save count as one silence. */
     WHOLE_SAVE_IS_ONE_WAIT(Invariant.SLOW_STORE_IS_NOT_AWAY, FaultScript.LONG_SAVES, 1),
     /** Only the primary: the store reads from a standby. */
-    STANDBY_IS_TRUSTED(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.PRIMARY_RESTARTS, 4),
+    STANDBY_IS_TRUSTED(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.PRIMARY_RESTARTS, 9),
     /** Wall clocks: an exchange expires the ids of commands by its wall clock. */
-    IDS_EXPIRE_BY_WALL_CLOCK(Invariant.CALL_TAKES_EFFECT_ONCE, FaultScript.RETRIES_WITH_WRONG_CLOCKS, 1),
+    IDS_EXPIRE_BY_WALL_CLOCK(Invariant.CALL_TAKES_EFFECT_ONCE, FaultScript.RETRIES_WITH_WRONG_CLOCKS, 2),
     /** Each heap: the relay applies rows that do not fit. */
     OUTBOX_IGNORES_HEAP(Invariant.HEAP_IS_BOUNDED, FaultScript.MORE_THAN_FITS, 1),
     /** Each heap: a roster is loaded although it does not fit. */
@@ -69,21 +69,21 @@ enum PlantedBug {
     /** An update replaces a state that has changed since the caller read it. */
     UPDATE_IGNORES_REVISION(Invariant.COMMIT_FOLLOWS_ITS_STATE, FaultScript.VERY_LATE_CALLS, 4),
     /** A row of the outbox is deleted, although its save is refused. */
-    DELETE_BEFORE_SAVE(Invariant.OUTBOX_ROW_TAKES_EFFECT, FaultScript.REFUSED_SAVE_OF_OUTBOX, 1),
+    DELETE_BEFORE_SAVE(Invariant.OUTBOX_ROW_TAKES_EFFECT, FaultScript.REFUSED_SAVE_OF_OUTBOX, 4),
     /** The effect of a row is saved, and the row stays. */
     RECEIPT_IS_LOST(Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE, FaultScript.LATE_COMMITS, 4),
 
     /** A roster forgets that it has accepted a send, and accepts a late copy too. */
-    SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 28),
+    SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 105),
 
     /** A roster forgets that it has refused a send, and accepts a late copy. */
-    REFUSAL_IS_FORGOTTEN(Invariant.REFUSED_MESSAGE_HAS_NO_EFFECT, FaultScript.LATE_MESSAGES, 10),
+    REFUSAL_IS_FORGOTTEN(Invariant.REFUSED_MESSAGE_HAS_NO_EFFECT, FaultScript.LATE_MESSAGES, 1),
 
     /** A full mailbox accepts messages. */
     SEND_IGNORES_LIMIT(Invariant.MAILBOX_IS_BOUNDED, FaultScript.SENDERS_NEVER_PAUSE, 1),
 
     /** A backup decides for itself whether a mailbox has room. */
-    BACKUP_CHECKS_LIMIT(Invariant.BACKUP_KEEPS_ACCEPTED_MESSAGE, FaultScript.STALE_MAILBOX_TAKES_OVER, 4),
+    BACKUP_CHECKS_LIMIT(Invariant.BACKUP_KEEPS_ACCEPTED_MESSAGE, FaultScript.STALE_MAILBOX_TAKES_OVER, 10),
 
     /** A save deletes a message that has become a dead letter. */
     DEAD_LETTER_IS_DELETED(Invariant.MESSAGE_TAKES_EFFECT, FaultScript.LATE_MESSAGES, 3),
@@ -92,7 +92,7 @@ enum PlantedBug {
     REMOVAL_IS_NOT_SAVED(Invariant.EFFECT_IS_SAVED_WITH_REMOVAL, FaultScript.CRASH_AFTER_SAVE_OF_FOLLOW_UPS, 1),
 
     /** A load restores the newest message first. */
-    LOAD_REVERSES_MAILBOX(Invariant.MESSAGES_KEEP_THEIR_ORDER, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 3),
+    LOAD_REVERSES_MAILBOX(Invariant.MESSAGES_KEEP_THEIR_ORDER, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 1),
 
     /** The check of a key reads only the store. */
     UNSAVED_KEY_IS_IGNORED(Invariant.KEY_TAKES_EFFECT_ONCE, FaultScript.KEY_REPEATS_BEFORE_SAVE, 1),
@@ -107,7 +107,7 @@ enum PlantedBug {
     FOLLOW_UP_IS_NOT_SAVED(Invariant.FOLLOW_UP_TAKES_EFFECT, FaultScript.CRASH_AFTER_SAVE_OF_FOLLOW_UPS, 1),
 
     /** A caller gets its reply before the store has the outcome. */
-    REPLY_PRECEDES_SAVE(Invariant.REPLY_STAYS_TRUE, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 3),
+    REPLY_PRECEDES_SAVE(Invariant.REPLY_STAYS_TRUE, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 1),
 
     /** The first failure makes a dead letter. */
     MESSAGE_IS_NOT_RETRIED(Invariant.DEAD_LETTER_HAS_A_CAUSE, FaultScript.KEY_REPEATS_BEFORE_SAVE, 1),

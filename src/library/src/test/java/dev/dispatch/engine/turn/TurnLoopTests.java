@@ -274,15 +274,15 @@ class TurnLoopTests {
         long start = loop.now;
         loop.schedule = state -> Schedule.at(Instant.ofEpochMilli(start + 10));
         loop.enlist("Ada");
-        loop.schedule = state -> Schedule.at(Instant.ofEpochMilli(start + 240));
+        loop.schedule = state -> Schedule.at(Instant.ofEpochMilli(start + 60));
         loop.enlist("Bob");
         loop.schedule = state -> Schedule.every(Duration.ofHours(1));
 
-        loop.pass(200);
+        loop.pass(50);
         assertThat(WorkerEntry.of(loop.ada()).attempt()).isNotNull();
         assertThat(loop.state()).isEmpty();
 
-        loop.pass(50);
+        loop.pass(20);
         assertThat(loop.state()).isEqualTo("T");
     }
 
