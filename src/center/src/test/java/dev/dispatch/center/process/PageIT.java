@@ -108,6 +108,7 @@ class PageIT {
             String portOfJoined = portOf(joined.api());
             CenterApi.awaitShares(cluster.apis(List.of(server, leaver, joined)), 300);
             browser.click("h1 a");
+            browser.awaitText("#heroes caption", "All superheroes"); // the page before has all that follows, too
             browser.awaitText("#total", "300 superheroes");
             browser.awaitText("#charts .legend", leaving);
             browser.awaitLive();
