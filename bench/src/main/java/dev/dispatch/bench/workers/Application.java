@@ -23,8 +23,8 @@ final class Application {
     private static final int MAX_AHEAD = 3_000;
 
     private final Workload workload;
-    private final Recorder lateness = new Recorder(Figures.DIGITS);
-    private final Recorder calls = new Recorder(Figures.DIGITS);
+    private final Recorder lateness = Figures.newRecorder();
+    private final Recorder calls = Figures.newRecorder();
     private final AtomicLong failedCalls = new AtomicLong();
     private final Semaphore ahead = new Semaphore(MAX_AHEAD);
     private final Arrivals arrivals = new Arrivals();

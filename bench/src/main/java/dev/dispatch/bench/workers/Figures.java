@@ -3,7 +3,9 @@ package dev.dispatch.bench.workers;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
 
 /**
  * What instances have measured since they were last asked. Histograms are in microseconds, with three significant digits.
@@ -13,7 +15,12 @@ import org.HdrHistogram.Histogram;
  */
 public record Figures(Histogram lateness, Histogram calls, long failedCalls) {
 
-    static final int DIGITS = 3;
+    private static final int DIGITS = 3;
+
+    /** Has a fixed range. A recorder that grows while several threads use it can give a histogram that {@link #decode} cannot read. */
+    static Recorder newRecorder() {
+        return new Recorder(TimeUnit.DAYS.toMicros(1), DIGITS);
+    }
 
     public Figures plus(Figures other) {
         return new Figures(sum(lateness, other.lateness), sum(calls, other.calls), failedCalls + other.failedCalls);
