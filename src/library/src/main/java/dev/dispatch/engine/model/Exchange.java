@@ -145,7 +145,7 @@ public record Exchange(
         /** A message can be handled, or there are {@link RosterNews}. The next exchange should not wait for a batch. */
         default void needsExchange() {}
 
-        /** A change must not be written behind. This call also comes during an exchange, so that both wait for the backups at the same time. */
+        /** A change must be saved at once. The roster also calls this during an exchange, so that save and exchange wait for the backups in parallel. */
         default void needsSave() {}
 
         /** The attempt with this token must not begin any more, because its worker was paused or terminated. */

@@ -22,7 +22,7 @@ final class TurnLoopNotifier {
 
     private boolean hasAskedForExchange;
 
-    /** The watcher of the running exchange of the home, whose answer takes the news; else null. */
+    /** The watcher of the home's running exchange; null between exchanges. The answer to that exchange carries the news. */
     private @Nullable Watcher answered;
 
     private final List<RosterNews.GaveUp> gaveUp = new ArrayList<>();

@@ -86,7 +86,7 @@ final class OutboxIndex {
                 .toList();
     }
 
-    /** The entries with the names of these workers. They are of any kind, so that the limit bounds the work. */
+    /** The entries with the names of these workers. The query does not filter by kind, so the limit also bounds how many entries it scans. */
     List<Entry> entries(Set<WorkerId> workers, int limit) {
         return select(
                 "name IN (:names)",

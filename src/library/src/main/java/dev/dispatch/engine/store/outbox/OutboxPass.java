@@ -26,7 +26,10 @@ final class OutboxPass {
     private Position position = Position.START;
     private int windowSize = FEW_ROWS;
 
-    /** Workers with only later rows wait for the next pass. Otherwise a steady stream of new names could keep this pass from ending. */
+    /**
+     * The highest id in the outbox after the first page. A worker whose rows all have higher ids waits for the next pass. Otherwise a steady
+     * stream of new names could keep this pass from ending.
+     */
     private long lastId = Long.MAX_VALUE;
 
     /** A full page may lack rows of its last workers. */

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * A row is deleted by the save that stores its effect. The relay finds rows in two ways:
  *
  * <ul>
- *   <li>It reads the workers that wake-up calls have named at once, so they wait for no backlog of other workers.
+ *   <li>When a wake-up call names workers, the relay reads their rows at once. So these rows do not wait behind the backlog of other workers.
  *   <li>A pass over the whole outbox finds all other rows: those of a fan-out, of a lost wake-up call, or of a worker that had to wait.
  * </ul>
  *

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  */
 public record RelayNotifier(KindRosters rosters) {
 
-    /** More workers of one owner in one commit are a fan-out. Its call names none, so that they do not delay the workers of other commits. */
+    /** A commit with rows for more workers of one owner is a fan-out. Its wake-up call names no workers, so its rows do not delay those of other commits. */
     static final int MAX_NAMED = 100;
 
     /** A wake-up call for the rows of these workers, or of all workers if it names none. */

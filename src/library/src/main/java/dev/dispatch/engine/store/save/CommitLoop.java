@@ -338,7 +338,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         }
     }
 
-    /** A summary has the mark too. But equal requests share a late answer, so the relay would take that of the review. */
+    /** Asks rosters for the marks of their last saves. Summaries have them too, but the relay could then get a late answer meant for the review. */
     private Map<RosterId, Mark> storedMarks(Set<RosterId> ids, Permit permit) {
         return requests.submit(
                 new TreeSet<>(ids),
