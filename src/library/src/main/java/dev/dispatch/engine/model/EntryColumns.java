@@ -136,7 +136,8 @@ final class EntryColumns extends WorkerColumns {
     }
 
     boolean isOverdue(int slot, long now) {
-        return dueSince(slot) < now - Activity.OVERDUE_MILLIS;
+        long limit = now - Activity.OVERDUE_MILLIS;
+        return dueAt(slot) < limit && entries.version(slot) < limit; // in this order, a scan reads few rows
     }
 
     /** See {@link WorkerEntry#dueSince}. */

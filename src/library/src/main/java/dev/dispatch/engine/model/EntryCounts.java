@@ -12,17 +12,17 @@ final class EntryCounts {
     private long contentBytes;
 
     /** {@code unpacked} is null for a packed worker, which is not paused and has never failed. */
-    void add(byte[] state, @Nullable WorkerEntry unpacked) {
-        change(1, state, unpacked);
+    void add(int stateLength, @Nullable WorkerEntry unpacked) {
+        change(1, stateLength, unpacked);
     }
 
     /** Undoes {@link #add}. */
-    void remove(byte[] state, @Nullable WorkerEntry unpacked) {
-        change(-1, state, unpacked);
+    void remove(int stateLength, @Nullable WorkerEntry unpacked) {
+        change(-1, stateLength, unpacked);
     }
 
-    private void change(int sign, byte[] state, @Nullable WorkerEntry entry) {
-        contentBytes += (long) sign * state.length;
+    private void change(int sign, int stateLength, @Nullable WorkerEntry entry) {
+        contentBytes += (long) sign * stateLength;
         if (entry == null) {
             return;
         }

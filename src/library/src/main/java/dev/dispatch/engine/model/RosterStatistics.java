@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** What a roster reports to the console and to metrics: its counts, its activity, its heap, and the workers that ended last. */
 final class RosterStatistics {
     /** The heap for one replica of a worker that has taken a turn, without its name and state. */
-    private static final int WORKER_BYTES = 170;
+    private static final int WORKER_BYTES = 150;
 
     /** The additional heap for a trace, a failure or an ended worker. */
     static final int DETAIL_BYTES = 150;

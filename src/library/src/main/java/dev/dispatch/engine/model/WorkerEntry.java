@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Add a component here, to {@link #MERGE_ORDER} and to {@link EntryBuilder}. Replicas then get it. An older instance drops
  *       it, and a missing field is read as zero or null, so let that value mean "none".
- *   <li>Give it a place in {@link PackedEntries}. The compiler finds the calls of the constructor, and {@code WorkerEntryTests}
+ *   <li>Give it a place in {@link RowCodec}. The compiler finds the calls of the constructor, and {@code WorkerEntryTests}
  *       checks the rest of these two steps.
  *   <li>Set it in the transitions of {@link WorkerLifecycle}, and in {@link CrashSuspicion}, which holds and pauses workers after crashes.
  *   <li>If it must survive a restart, add a column to {@code store.WorkerColumn}, and let the transition call {@code nextVersion}

@@ -200,7 +200,7 @@ public final class StateCodec<S> {
         try {
             // The turn may have changed the former state in place, so that state is read again
             json = before == null
-                    ? writer.writeValueAsBytes(state)
+                    ? JsonBuffers.write(writer, state)
                     : new UnknownFields(writer, before.report)
                             .carryOver(before.json, parse(reader, before.json, new ReadReport()), state);
         } catch (RuntimeException e) {
@@ -222,7 +222,7 @@ public final class StateCodec<S> {
     }
 
     private S parse(ObjectReader reader, byte[] json, ReadReport report) {
-        try (JsonParser parser = ExactDecimals.parser(reader.createParser(json))) {
+        try (JsonParser parser = ExactDecimals.parser(JsonBuffers.parser(reader, json))) {
             return report.during(() -> reader.readValue(parser));
         }
     }

@@ -1,0 +1,54 @@
+package dev.dispatch.engine.model.state;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.util.stream.Stream;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.util.BufferRecycler;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+
+/**
+ * Reads and writes JSON with buffers that few threads share. By default, all threads take their buffers from one queue, three times in
+ * each turn. A mapper that derives from the application's cannot have another pool.
+ */
+final class JsonBuffers {
+    /** Recyclers are thread-safe. With a {@link ThreadLocal}, each virtual thread would allocate its own buffers. */
+    private static final BufferRecycler[] RECYCLERS = Stream.generate(BufferRecycler::new)
+            .limit(4L * Runtime.getRuntime().availableProcessors())
+            .toArray(BufferRecycler[]::new);
+
+    private JsonBuffers() {}
+
+    static JsonParser parser(ObjectReader reader, byte[] json) {
+        return reader.createParser(new Input(json));
+    }
+
+    static byte[] write(ObjectWriter writer, Object value) {
+        Output json = new Output();
+        writer.writeValue(json, value);
+        return json.toByteArray();
+    }
+
+    private static BufferRecycler ofThisThread() {
+        return RECYCLERS[(int) (Thread.currentThread().getId() % RECYCLERS.length)];
+    }
+
+    private static final class Input extends ByteArrayInputStream implements BufferRecycler.Gettable {
+        Input(byte[] json) {
+            super(json);
+        }
+
+        @Override
+        public BufferRecycler bufferRecycler() {
+            return ofThisThread();
+        }
+    }
+
+    private static final class Output extends ByteArrayOutputStream implements BufferRecycler.Gettable {
+        @Override
+        public BufferRecycler bufferRecycler() {
+            return ofThisThread();
+        }
+    }
+}
