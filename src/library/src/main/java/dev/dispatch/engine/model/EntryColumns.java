@@ -137,7 +137,7 @@ final class EntryColumns extends WorkerColumns {
 
     boolean isOverdue(int slot, long now) {
         long limit = now - Activity.OVERDUE_MILLIS;
-        return dueAt(slot) < limit && entries.version(slot) < limit; // in this order, a scan reads few rows
+        return dueAt(slot) < limit && entries.version(slot) < limit; // the version comes last, because it is in the row
     }
 
     /** See {@link WorkerEntry#dueSince}. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class PackedEntries {
     private static final int CACHED_TEMPLATES = 16;
 
-    /** A running worker keeps its outdated row, which its result will overwrite. */
+    /** The row of each packed worker. A running worker keeps its stale row, so that the result of the turn can reuse the array. */
     private byte[] @Nullable [] rows = {};
 
     /** The entry of an unpacked worker, or the {@linkplain RowCodec#largeState large state} of a packed one. One array for both saves heap. */
@@ -21,7 +21,7 @@ final class PackedEntries {
 
     private final BitSet unpacked = new BitSet();
 
-    /** Many workers share a template. Their histories differ from it only in the numbers that are in their rows. */
+    /** Histories that many workers share. A worker's own history differs from its template only in time, duration and count, which are in the row. */
     private @Nullable History[] templates = {};
 
     /** Indexed by a hash of the host. */

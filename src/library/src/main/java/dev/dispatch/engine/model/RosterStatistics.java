@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What a roster reports to the console and to metrics: its counts, its activity, its heap, and the workers that ended last. */
 final class RosterStatistics {
-    /** The heap for one replica of a worker that has taken a turn, without its name and state. */
+    /** The heap for one replica of a worker that has taken a turn, without its name and state. A {@linkplain RowCodec#largeState large state} adds some 20 bytes. */
     private static final int WORKER_BYTES = 150;
 
     /** The additional heap for a trace, a failure or an ended worker. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Packs a {@link WorkerEntry} into one byte array, its <em>row</em>: some 30 bytes of numbers, and the state unless it is
- * {@linkplain #largeState large}. Rows are overwritten, so they never leave their slot of {@link PackedEntries}. Not thread-safe.
+ * {@linkplain #largeState large}. A row is overwritten in place, so only {@link PackedEntries} may refer to it. Not thread-safe.
  *
  * <p>A new field of the entry goes into one of two places:
  *
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class RowCodec {
-    /** Each unpacking copies the state of the row. Up to this size, that costs no more than the other objects of the entry. */
+    /** The largest state that a row holds. {@link #unpack} copies the state, which is cheap up to this size. */
     private static final int MAX_STATE_BYTES = 256;
 
     private static final int MAX_NUMBER_BYTES = 128;
@@ -28,7 +28,7 @@ final class RowCodec {
     /** The JVM rounds the length of each array up to a multiple of this. */
     private static final int ALIGNMENT = 8;
 
-    // The offsets in a row. The state is at its end
+    // The offsets in a row. The state comes last
     private static final int VERSION = 0;
     private static final int SCHEDULE = 8;
     private static final int VARINTS = 16;
@@ -49,12 +49,12 @@ final class RowCodec {
                 && (entry.history() == null || entry.history().tookMillis() == entry.tookMillis());
     }
 
-    /** The state of an entry if its row lacks it; else null. */
+    /** Returns the state if it is too large for a row; else null. */
     static byte @Nullable [] largeState(WorkerEntry entry) {
         return entry.state().length > MAX_STATE_BYTES ? entry.state() : null;
     }
 
-    /** Overwrites and returns the row {@code old} if that has the right length. So most turns leave nothing for the garbage collector to copy. */
+    /** Packs an entry into a row. Reuses {@code old} if it has the right length, so that most turns leave nothing for the garbage collector to copy. */
     byte[] pack(WorkerEntry entry, byte @Nullable [] old) {
         long version = entry.version();
         LONGS.set(scratch, VERSION, version);
@@ -77,7 +77,7 @@ final class RowCodec {
         return row;
     }
 
-    /** {@code template} must be {@linkplain History#isLike like} the history of the packed entry, or null like that history. */
+    /** Rebuilds an entry. {@code template} must be {@linkplain History#isLike like} the entry's history, or null if the entry has none. */
     static WorkerEntry unpack(byte[] row, byte @Nullable [] largeState, @Nullable History template) {
         long version = version(row);
         Varints numbers = new Varints(row);

@@ -21,7 +21,7 @@ class PackedEntriesTests {
     private final Random random = new Random(1);
 
     @Test
-    void entriesComeBackEqualAndOutliveTheOverwritingOfTheirRows() {
+    void entriesComeBackEqualAndStaySoWhenTheirRowIsOverwritten() {
         PackedEntries packed = new PackedEntries();
         packed.resize(1);
         List<WorkerEntry> written = new ArrayList<>();

@@ -9,11 +9,11 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 
 /**
- * Reads and writes JSON with buffers that few threads share. By default, all threads take their buffers from one queue, three times in
- * each turn. A mapper that derives from the application's cannot have another pool.
+ * Reads and writes JSON with buffers that few threads share. By default, all threads contend for one pool of Jackson. We cannot
+ * replace that pool, because our mappers derive from the application's mapper.
  */
 final class JsonBuffers {
-    /** Recyclers are thread-safe. With a {@link ThreadLocal}, each virtual thread would allocate its own buffers. */
+    /** Threads may share a recycler, because it hands out each buffer atomically. A {@link ThreadLocal} would allocate buffers for each virtual thread. */
     private static final BufferRecycler[] RECYCLERS = Stream.generate(BufferRecycler::new)
             .limit(4L * Runtime.getRuntime().availableProcessors())
             .toArray(BufferRecycler[]::new);
