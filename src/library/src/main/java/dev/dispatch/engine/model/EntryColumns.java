@@ -137,7 +137,8 @@ final class EntryColumns extends WorkerColumns {
 
     boolean isOverdue(int slot, long now) {
         long limit = now - Activity.OVERDUE_MILLIS;
-        return dueAt(slot) < limit && entries.version(slot) < limit; // the version comes last, because it is in the row
+        // Checks the version last, because reading a row can miss the processor's cache
+        return dueAt(slot) < limit && entries.version(slot) < limit;
     }
 
     /** See {@link WorkerEntry#dueSince}. */

@@ -25,7 +25,7 @@ final class RowCodec {
 
     private static final int MAX_NUMBER_BYTES = 128;
 
-    /** The JVM rounds the length of each array up to a multiple of this. */
+    /** The JVM pads each array to a multiple of this many bytes. So a row that is rounded up costs no more heap, and fits more results. */
     private static final int ALIGNMENT = 8;
 
     // The offsets in a row. The state comes last

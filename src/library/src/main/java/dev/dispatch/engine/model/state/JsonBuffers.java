@@ -9,7 +9,7 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 
 /**
- * Reads and writes JSON with buffers that few threads share. By default, all threads contend for one pool of Jackson. We cannot
+ * Reads and writes JSON with striped buffers. By default, all threads contend for Jackson's single pool of buffers. We cannot
  * replace that pool, because our mappers derive from the application's mapper.
  */
 final class JsonBuffers {

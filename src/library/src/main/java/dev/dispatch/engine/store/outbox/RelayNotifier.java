@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  */
 public record RelayNotifier(KindRosters rosters) {
 
-    /** A commit with rows for more workers of one owner is a fan-out. Its wake-up call names no workers, so its rows do not delay those of other commits. */
+    /** The most workers that one wake-up call names. With more, the commit is a fan-out. Its call names no workers, so that it does not delay other commits. */
     static final int MAX_NAMED = 100;
 
     /** A wake-up call for the rows of these workers, or of all workers if it names none. */

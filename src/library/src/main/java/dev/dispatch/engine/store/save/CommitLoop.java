@@ -338,7 +338,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         }
     }
 
-    /** Asks rosters for the marks of their last saves. Summaries have them too, but the relay could then get a late answer meant for the review. */
+    /** Asks rosters for the marks of their last saves. The relay asks for no summaries, because it could get a late answer to the same request of the review. */
     private Map<RosterId, Mark> storedMarks(Set<RosterId> ids, Permit permit) {
         return requests.submit(
                 new TreeSet<>(ids),
