@@ -33,6 +33,7 @@ public abstract class StoreLoop<S extends StoreStatus> {
     public final ServedRosters rosters = new ServedRosters();
     public final LostRowCheck lostRows;
     public final TableMaintenance maintenance;
+    public final CommitDelay delay;
     public final S status;
     public final InstantSource clock;
     public final LongSupplier nanoTime;
@@ -46,6 +47,7 @@ public abstract class StoreLoop<S extends StoreStatus> {
     protected StoreLoop(StoreTable table, S status, ErrorHandler failures, InstantSource clock, LongSupplier nanoTime) {
         this.lostRows = new LostRowCheck(table, rosters, clock);
         this.maintenance = new TableMaintenance(table, lostRows, clock, nanoTime);
+        this.delay = new CommitDelay(nanoTime);
         this.status = status;
         this.failures = failures;
         this.clock = clock;
@@ -90,7 +92,7 @@ public abstract class StoreLoop<S extends StoreStatus> {
     /** Ends the present or next pause, unless that is a backoff. Any thread may call it. */
     public final void wakeUp() {
         isWakeUpRequested = true;
-        if (status.failure() == null) {
+        if (status.failure() == null && !delay.isWaiting()) {
             loop.wake();
         }
     }
@@ -145,6 +147,7 @@ public abstract class StoreLoop<S extends StoreStatus> {
         if (pause == DONE) {
             loop.stop();
         }
+        delay.await();
         loop.forgetWakeUps();
         boolean isDue = isStopping ? !isLast : isWakeUpRequested && backoffMillis == 0;
         return isDue ? 0 : pause;

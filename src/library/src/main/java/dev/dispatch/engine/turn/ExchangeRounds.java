@@ -15,8 +15,11 @@ final class ExchangeRounds {
     /** At least this many rounds fit into the shortest recent pause of a worker. */
     private static final int ROUNDS_PER_PAUSE = 16;
 
-    /** Up to so many turns a second, a round would carry about one turn for each roster, and so save no exchange. */
-    private static final int QUIET_TURNS = 200;
+    /**
+     * Up to so many turns a second, a kind has no rounds. Each further turn adds a millisecond between two rounds. The number is low, because an
+     * overloaded instance also takes few turns, and needs the rounds most.
+     */
+    private static final int QUIET_TURNS = 20;
 
     private static final long WINDOW_MILLIS = 1_000;
 
@@ -62,7 +65,7 @@ final class ExchangeRounds {
 
     /** The deadline to give to a result. Its worker cannot take the next turn before the result is delivered. */
     long deliveryDeadline(long nextTurnAt, long now) {
-        return Math.max(earliestDeadline(now), Math.min(nextTurnAt, now + bounded(turnsPerSecond() / 2)));
+        return Math.max(earliestDeadline(now), Math.min(nextTurnAt, now + bounded(turnsPerSecond())));
     }
 
     long lastRoundAt() {
@@ -71,7 +74,7 @@ final class ExchangeRounds {
 
     /** The earliest time of the next round. */
     long nextRoundAt() {
-        return roundAt + bounded(Math.max(0, turnsPerSecond() - QUIET_TURNS) / 2);
+        return roundAt + bounded(Math.max(0, turnsPerSecond() - QUIET_TURNS));
     }
 
     private int turnsPerSecond() {

@@ -8,6 +8,7 @@ import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.engine.turn.pool.PoolLimit;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.member.transport.BatchScope;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.time.Loop;
 import java.time.Instant;
@@ -104,7 +105,7 @@ public final class TurnLoop<S> {
         this.errors = errors;
         // Far from the tokens of other processes
         this.nextToken = client.instances().process().getMostSignificantBits() >>> 2;
-        this.events = new Loop("workers-" + kind.name(), this::step, RECHECK_MILLIS, errors);
+        this.events = new Loop("workers-" + kind.name(), () -> BatchScope.call(this::step), RECHECK_MILLIS, errors);
         this.links = new RosterLinks(client.rosters(), new DeadlinePoller(client.rosters(), events, errors));
         this.cluster = new ClusterTracker(client, links, this::interrupt);
         PoolLimit poolLimit = new PoolLimit(pools, kind.settings().limit(), clock);

@@ -22,8 +22,8 @@ class ExchangeRoundsTests {
     @ParameterizedTest
     @CsvSource({
         "0, 60000, 0",
-        "200, 60000, 0",
-        "300, 60000, 50",
+        "20, 60000, 0",
+        "70, 60000, 50",
         "5000, 60000, 125",
         "5000, 160, 10",
         "5000, 0, 0",
@@ -36,7 +36,7 @@ class ExchangeRoundsTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 60000, 0", "80, 60000, 40", "5000, 60000, 125", "80, 30, 30", "80, -700, 0"})
+    @CsvSource({"0, 60000, 0", "80, 60000, 80", "5000, 60000, 125", "80, 30, 30", "20, -700, 0"})
     void resultWaitsForOtherExchangesButNotBeyondItsNextTurn(int turns, long pause, long wait) {
         roundAfter(turns, 60_000);
 

@@ -11,6 +11,8 @@ import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.grid.member.transport.BackupPolicy;
+import dev.dispatch.grid.member.transport.Deferrable;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
@@ -80,6 +82,9 @@ final class SimulatedInvocation<R extends @Nullable Object> {
         SimulatedReplica replica = owner.replicas[key];
         EntryProcessor<Integer, Roster, R> received =
                 world.bug.tamper(received(processor, owner), owner, replica, world.messageBugs);
+        if (received instanceof Deferrable deferrable && deferrable.canWait()) {
+            deferrable.requestSuccessor(key); // the deferral itself keeps the order, so it is like a slow network
+        }
         if (received instanceof ReadOnly) {
             respond(owner, received.process(replica.entry));
             return;
@@ -107,7 +112,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
         if (replay == null || backup == null) {
             respond(owner, result);
         } else {
-            replicate(owner, backup, received(replay, backup), result);
+            replicate(owner, backup, received(replay, backup), result, BackupPolicy.awaitsBackups(received));
         }
     }
 
@@ -125,9 +130,13 @@ final class SimulatedInvocation<R extends @Nullable Object> {
     }
 
     private void replicate(
-            SimulatedMember owner, SimulatedMember backup, EntryProcessor<Integer, Roster, R> replay, R result) {
+            SimulatedMember owner,
+            SimulatedMember backup,
+            EntryProcessor<Integer, Roster, R> replay,
+            R result,
+            boolean isAwaited) {
         long version = ++owner.replicas[key].version;
-        missingResponses++;
+        missingResponses += isAwaited ? 1 : 0;
         respond(owner, result);
         Runnable send = () -> owner.send(backup, () -> {
             SimulatedReplica replica = backup.replicas[key];
@@ -144,7 +153,9 @@ final class SimulatedInvocation<R extends @Nullable Object> {
                 if (mustKeep) {
                     world.messages.checkKept((MessageCommand.Send) command(), replica);
                 }
-                respond(backup, result);
+                if (isAwaited) {
+                    respond(backup, result);
+                }
             }
         });
         if (!world.faults.strikes(Fault.LOST_BACKUPS)) {

@@ -268,7 +268,7 @@ class TurnLoopTests {
     void resultsWaitForTheExchangeThatFetchesTheNextTurns() {
         LoopFixture loop = new LoopFixture();
         loop.schedule = state -> Schedule.every(Duration.ofHours(1));
-        IntStream.range(0, 150).forEach(number -> loop.enlist("Site " + number)); // a busy kind
+        IntStream.range(0, 70).forEach(number -> loop.enlist("Site " + number)); // a busy kind
         loop.start();
         loop.pass(500);
         long start = loop.now;

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One item of a {@link Batch}. {@code id} is that of the {@link Invocation} at the calling member. */
 sealed interface Frame {
+    /** The id of a replay that needs no confirmation. */
+    long UNCONFIRMED = 0;
+
     /** Asks the owner to run a processor. */
     record Request(long id, EntryId entry, Data processor) implements Frame {
         static final byte TYPE = 0;

@@ -7,6 +7,7 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.spi.impl.PartitionSpecificRunnable;
+import dev.dispatch.grid.time.Alarm;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -24,18 +25,21 @@ final class Lane implements PartitionSpecificRunnable {
     /** Limits a run, so that Hazelcast's own operations get the thread too. */
     private static final long MAX_RUN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /** The longest wait of a {@link Deferrable} processor. */
+    private static final long MAX_DEFERRAL_MILLIS = 100;
+
     private final Node node;
     private final int index;
-    private final Invocations invocations;
     private final SendBuffer out;
     private final Queue<Runnable> queued = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private final Queue<Runnable> deferred = new ConcurrentLinkedQueue<>();
+    private final Alarm endOfDeferral = new Alarm(MAX_DEFERRAL_MILLIS, this::releaseDeferred);
     private final Replicas replicas;
 
     Lane(Node node, int index, Invocations invocations) {
         this.node = node;
         this.index = index;
-        this.invocations = invocations;
         this.out = new SendBuffer(node, invocations);
         this.replicas = new Replicas(node, out);
     }
@@ -46,7 +50,13 @@ final class Lane implements PartitionSpecificRunnable {
         if (processor instanceof HazelcastInstanceAware aware) {
             aware.setHazelcastInstance(node.hazelcastInstance); // as the deserialization does for other callers
         }
-        queue(() -> replicas.execute(id, caller, entry, processor));
+        Runnable work = () -> replicas.execute(id, caller, entry, processor);
+        if (!defer(entry, processor, work)) {
+            queue(() -> {
+                runDeferred();
+                work.run();
+            });
+        }
     }
 
     /** Queues a frame for another member; see {@link SendBuffer#add}. Any thread may call it. */
@@ -56,10 +66,10 @@ final class Lane implements PartitionSpecificRunnable {
 
     private void queue(Runnable work) {
         queued.add(work);
-        schedule();
+        BatchScope.scheduleAtEnd(this);
     }
 
-    private void schedule() {
+    void schedule() {
         if (!queued.isEmpty() && !isScheduled.getAndSet(true)) {
             try {
                 node.getNodeEngine().getOperationService().execute(this);
@@ -116,7 +126,7 @@ final class Lane implements PartitionSpecificRunnable {
             } else if (frame instanceof Frame.Replay replay) {
                 replicas.replay(replay);
             } else if (frame instanceof Frame.Response response) {
-                invocations.accept(response);
+                out.deliverLocally(response);
             } else if (frame instanceof Frame.Task task) {
                 node.getSerializationService()
                         .<Runnable>toObject(task.runnable())
@@ -135,6 +145,33 @@ final class Lane implements PartitionSpecificRunnable {
             replicas.fail(request.id(), caller, request.entry(), e);
             return;
         }
-        replicas.execute(request.id(), caller, request.entry(), processor);
+        Runnable work = () -> replicas.execute(request.id(), caller, request.entry(), processor);
+        if (!replicas.owns(request.entry()) || !defer(request.entry(), processor, work)) {
+            runDeferred();
+            work.run();
+        }
+    }
+
+    /** Returns false if the processor cannot wait. */
+    private boolean defer(EntryId entry, Object processor, Runnable work) {
+        if (!(processor instanceof Deferrable deferrable) || !deferrable.canWait()) {
+            return false;
+        }
+        deferred.add(work);
+        deferrable.requestSuccessor(entry.key()); // only now, or the successor could overtake it
+        endOfDeferral.set();
+        return true;
+    }
+
+    private void runDeferred() {
+        while (!deferred.isEmpty()) {
+            deferred.remove().run();
+        }
+    }
+
+    private void releaseDeferred() {
+        if (!deferred.isEmpty()) {
+            queue(this::runDeferred);
+        }
     }
 }

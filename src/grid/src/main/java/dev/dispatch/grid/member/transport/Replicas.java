@@ -26,7 +26,7 @@ final class Replicas {
         this.out = out;
     }
 
-    private boolean owns(EntryId entry) {
+    boolean owns(EntryId entry) {
         return replica(entry).isUsableAs(0);
     }
 
@@ -39,8 +39,14 @@ final class Replicas {
             }
             Object result = processor.process(replica(entry));
             Object forBackups = processor instanceof ReadOnly ? null : processor.getBackupProcessor();
-            int backups = forBackups == null ? 0 : replicate(id, caller, entry, forBackups);
-            out.respond(caller, entry.partition(), new Frame.Response(id, Frame.Status.ANSWERED, backups, result));
+            boolean awaitsBackups = BackupPolicy.awaitsBackups(processor);
+            int backups = forBackups == null
+                    ? 0
+                    : replicate(awaitsBackups ? id : Frame.UNCONFIRMED, caller, entry, forBackups);
+            out.respond(
+                    caller,
+                    entry.partition(),
+                    new Frame.Response(id, Frame.Status.ANSWERED, awaitsBackups ? backups : 0, result));
         } catch (RuntimeException | Error e) {
             fail(id, caller, entry, e);
         }

@@ -76,7 +76,7 @@ public final class Transport {
 
     /**
      * Runs a processor. The stage completes when the owner has answered and the backups have confirmed. It fails with an
-     * {@link IndeterminateOperationStateException} if one of them does not.
+     * {@link IndeterminateOperationStateException} if one of them does not. A {@link BackupPolicy} can waive the confirmations.
      *
      * <p>Callbacks usually run on a partition thread. So they must neither block nor start an operation on several partitions.
      *

@@ -11,7 +11,6 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.map.EntryProcessor;
-import com.hazelcast.spi.impl.PartitionSpecificRunnable;
 import dev.dispatch.grid.member.CompactType;
 import dev.dispatch.grid.member.HazelcastInternals;
 import dev.dispatch.grid.member.LoopbackMembers;
@@ -27,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -44,7 +42,7 @@ class TransportTests {
     private static final Semaphore REPLAYS = new Semaphore(0);
 
     /** Appends a word, and answers the new text. Some words have a special effect. */
-    public record Append(String word, boolean isReplay) implements EntryProcessor<Integer, String, String> {
+    public record Append(String word, boolean isReplay) implements EntryProcessor<Integer, String, String>, Deferrable {
         @Override
         public String process(Map.Entry<Integer, String> entry) {
             if (word.equals(isReplay ? "missed" : "wrong")) {
@@ -61,6 +59,14 @@ class TransportTests {
         public Append getBackupProcessor() {
             return new Append(word, true);
         }
+
+        @Override
+        public boolean canWait() {
+            return word.equals("patient");
+        }
+
+        @Override
+        public void requestSuccessor(int key) {}
     }
 
     @RegisterExtension
@@ -147,11 +153,9 @@ class TransportTests {
     @Test
     void failuresSpareTheRestOfABatchAndABackupWithAGapIsRepaired() {
         int key = keyOf(other);
-        List<CompletableFuture<String>> calls = inOneBatch(
-                entry(key),
-                () -> Stream.of("first", "wrong", "missed", "last")
-                        .map(word -> append(key, word))
-                        .toList());
+        List<CompletableFuture<String>> calls = BatchScope.call(() -> Stream.of("first", "wrong", "missed", "last")
+                .map(word -> append(key, word))
+                .toList());
 
         assertThatThrownBy(calls.get(1)::join).hasCauseInstanceOf(IllegalArgumentException.class);
         assertThat(calls.get(3).join()).isEqualTo("first missed last");
@@ -161,10 +165,20 @@ class TransportTests {
     }
 
     @Test
+    void deferredProcessorKeepsItsPlaceAndNeedsNoSuccessor() {
+        for (int key : List.of(keyOf(caller), keyOf(other))) {
+            var unused = append(key, "patient");
+            assertThat(append(key, "next").join()).isEqualTo("patient next");
+            assertThat(append(key, "patient").join()).isEqualTo("patient next patient");
+        }
+    }
+
+    @Test
     void callsFailWhenTheirMemberEnds() {
         EntryId entry = entry(keyOf(caller));
         Transport transport = Transport.of(caller);
-        CompletionStage<String> open = inOneBatch(entry, () -> {
+        // The scope holds the call back until its member has ended
+        CompletionStage<String> open = BatchScope.call(() -> {
             CompletionStage<String> call = transport.submit(entry, new Append("early", false));
             caller.getLifecycleService().terminate();
             return call;
@@ -174,23 +188,6 @@ class TransportTests {
             assertThatThrownBy(call.toCompletableFuture()::join)
                     .hasCauseInstanceOf(HazelcastInstanceNotActiveException.class);
         }
-    }
-
-    /** Keeps the caller's lane of an entry from running until the submissions have ended. */
-    private <T> T inOneBatch(EntryId entry, Supplier<T> submissions) {
-        CompletableFuture<T> submitted = new CompletableFuture<>();
-        HazelcastInternals.node(caller).getNodeEngine().getOperationService().execute(new PartitionSpecificRunnable() {
-            @Override
-            public int getPartitionId() {
-                return entry.partition();
-            }
-
-            @Override
-            public void run() {
-                await().pollInSameThread().until(submitted::isDone);
-            }
-        });
-        return submitted.completeAsync(submissions, Runnable::run).join();
     }
 
     private void appendWords(Map<String, CompletableFuture<String>> calls, int count) {

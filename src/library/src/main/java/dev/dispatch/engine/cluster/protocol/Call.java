@@ -7,6 +7,8 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.member.transport.BackupPolicy;
+import dev.dispatch.grid.member.transport.Deferrable;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
@@ -16,7 +18,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** One copy of a caller's command for a stored roster. The owner decides whether it runs, and the backups replay only what has run. */
-public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, HazelcastInstanceAware {
+public final class Call
+        implements EntryProcessor<Integer, Roster, Call.Reply>, HazelcastInstanceAware, Deferrable, BackupPolicy {
 
     private static final long serialVersionUID = 1;
 
@@ -68,6 +71,8 @@ public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, 
     private transient volatile @Nullable Committer committer;
     private transient volatile @Nullable OwnerClocks clocks;
     private transient volatile @Nullable RosterCommand<Integer> backupCommand;
+    private transient volatile boolean awaitsSave;
+    private transient volatile boolean isDeferred;
 
     public Call(Request request) {
         this.request = request;
@@ -81,6 +86,25 @@ public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, 
     public void setHazelcastInstance(HazelcastInstance member) {
         committer = Committer.of(member);
         clocks = OwnerClocks.of(member);
+        isDeferred = false; // Hazelcast retries the same object if its roster has migrated meanwhile
+    }
+
+    /** A call that waits for a save runs together with the checkpoint of that save. */
+    @Override
+    public boolean canWait() {
+        Committer owner = committer;
+        return owner != null
+                && request.acknowledge() != Acknowledge.MEMORY
+                && request.command().awaitsStore()
+                && request.load() != 0
+                && owner.outage() == null
+                && owner.instances().gate().permit().isGranted();
+    }
+
+    @Override
+    public void requestSuccessor(int roster) {
+        isDeferred = true;
+        Objects.requireNonNull(committer).requestSave(request.kind(), roster);
     }
 
     @Override
@@ -120,7 +144,10 @@ public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, 
             return ran(Status.REPLICATED, answer);
         }
         roster.saveLog().addWaitingCaller(request.caller(), request.ticket(), request.command()::affectedNames);
-        owner.requestSave(request.kind(), entry.getKey());
+        if (!isDeferred) {
+            owner.requestSave(request.kind(), entry.getKey());
+        }
+        awaitsSave = true;
         return ran(Status.SAVING, answer);
     }
 
@@ -149,5 +176,14 @@ public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, 
     @SuppressWarnings("unchecked") // nobody reads the answer of a backup
     public @Nullable EntryProcessor<Integer, Roster, Reply> getBackupProcessor() {
         return (EntryProcessor<Integer, Roster, Reply>) (Object) backupCommand;
+    }
+
+    /**
+     * A call that waits for a save does not wait for the backups too, because the store keeps the change. If a backup misses the change and later
+     * becomes the owner, its mark differs from the stored mark, so the roster is loaded again.
+     */
+    @Override
+    public boolean awaitsBackups() {
+        return !awaitsSave;
     }
 }

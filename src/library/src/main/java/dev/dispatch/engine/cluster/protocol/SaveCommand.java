@@ -8,6 +8,7 @@ import dev.dispatch.engine.model.RosterBytes;
 import dev.dispatch.engine.model.RosterCheckpoint;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.grid.member.transport.BackupPolicy;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.roster.Roster;
 import java.util.List;
@@ -65,10 +66,16 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullabl
     }
 
     /** Answers the ordinal of the {@link SaveLog.Comparison}; see {@link WorkerRoster#compare}. */
-    record Compare(Mark known, Mark found, long epoch) implements SaveCommand<Integer> {
+    record Compare(Mark known, Mark found, long epoch) implements SaveCommand<Integer>, BackupPolicy {
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.compare(known, found, epoch).ordinal();
+        }
+
+        /** A backup is compared again before it takes over. */
+        @Override
+        public boolean awaitsBackups() {
+            return false;
         }
     }
 

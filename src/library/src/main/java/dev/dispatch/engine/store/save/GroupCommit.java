@@ -6,6 +6,7 @@ import dev.dispatch.engine.model.RejectedWorker;
 import dev.dispatch.engine.model.RosterCheckpoint;
 import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.member.transport.BatchScope;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.store.StoreLoop;
@@ -52,6 +53,7 @@ final class GroupCommit {
      * @return false if the gate or the store has refused the save; the rosters must be compared then
      */
     boolean save(Collection<RosterId> ids, Permit permit) {
+        long start = loop.nanoTime.getAsLong();
         Map<RosterId, RosterCheckpoint> checkpoints = backlog.next(ids, some -> takeCheckpoints(some, Map.of()));
         while (!checkpoints.isEmpty()) {
             // If an instance was lost meanwhile, Hazelcast may have returned checkpoints that no backup has
@@ -64,7 +66,7 @@ final class GroupCommit {
             hasFailed = false;
             if (outcome instanceof FencedTable.Committed) {
                 loop.outages.committed();
-                committed(checkpoints, present.epoch());
+                BatchScope.run(() -> committed(checkpoints, present.epoch(), start));
                 return true;
             }
             if (!(outcome instanceof FencedTable.Rejected rejected)) {
@@ -102,7 +104,7 @@ final class GroupCommit {
         return requests.submit(ids, id -> new SaveCommand.TakeCheckpoint(rejected.getOrDefault(id, List.of())));
     }
 
-    private void committed(Map<RosterId, RosterCheckpoint> checkpoints, long epoch) {
+    private void committed(Map<RosterId, RosterCheckpoint> checkpoints, long epoch, long start) {
         List<Acknowledgment> acknowledgments = new ArrayList<>();
         Set<WorkerId> followUpTargets = new HashSet<>();
         checkpoints.forEach((id, saved) -> {
@@ -125,6 +127,7 @@ final class GroupCommit {
         loop.acknowledgments().send(acknowledgments);
         loop.announceFollowUps(followUpTargets);
         loop.recordProgress();
+        loop.delay.afterSave(start, acknowledgments.size());
     }
 
     private void logRejected(RosterId id, RosterCheckpoint checkpoint, List<RejectedWorker> rows) {

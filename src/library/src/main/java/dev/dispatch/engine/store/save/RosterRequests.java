@@ -2,6 +2,7 @@ package dev.dispatch.engine.store.save;
 
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.member.transport.BatchScope;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.store.ServedRosters;
@@ -132,7 +133,7 @@ public final class RosterRequests {
         Map<K, Request<R>> requests = new LinkedHashMap<>();
         Map<K, Pending> sent = new LinkedHashMap<>();
         List<CompletableFuture<?>> awaited = new ArrayList<>();
-        for (K subject : subjects) {
+        BatchScope.run(() -> subjects.forEach(subject -> {
             Request<R> request = requestOf.apply(subject);
             Pending earlier = late.isEmpty() ? null : late.remove(request);
             Pending pending = earlier == null ? send(request) : repeatIfDue(request, earlier);
@@ -143,7 +144,7 @@ public final class RosterRequests {
             } else {
                 isIncomplete = true;
             }
-        }
+        }));
         await(awaited, graceMillis);
         Answers<K, R> answers = new Answers<>(new LinkedHashMap<>(), new LinkedHashSet<>());
         sent.forEach((subject, pending) -> {
