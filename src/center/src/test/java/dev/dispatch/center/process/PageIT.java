@@ -34,6 +34,14 @@ class PageIT {
                 .observe(connection, { attributeFilter: ["data-state"] });
             """;
 
+    /** Records the notices of the page. They last only seconds, so a test on a busy machine could miss them. */
+    private static final String WATCH_THE_NOTICES = """
+            window.notices = new Set();
+            new MutationObserver(() => document.querySelectorAll("#message, #takeover, #heroes tr.moved")
+                    .forEach((notice) => notices.add(notice.textContent.replace(/\\s+/g, " "))))
+                .observe(document, { subtree: true, childList: true, characterData: true, attributes: true });
+            """;
+
     private static final String LONGEST_LOSS = """
             const lives = states.filter((it) => it.state === "live");
             return Math.max(...states.filter((it) => it.state === "lost")
@@ -125,11 +133,12 @@ class PageIT {
             browser.awaitLive();
             browser.click(card + " [id^=shutdown-button]");
             browser.awaitText(card + " [role=dialog][id^=shutdown]", "will move to ");
+            browser.run(WATCH_THE_NOTICES);
             browser.click(card + " .danger");
-            browser.awaitText("#message", leaving + " is shutting down");
-            browser.find("#heroes tr.moved");
+            awaitNotice(browser, leaving + " is shutting down");
+            awaitNotice(browser, "just moved here");
             browser.awaitNone(card + ".active");
-            browser.awaitText("#takeover", leaving + " left.");
+            awaitNotice(browser, leaving + " left.");
             browser.awaitText("#charts .legend", leaving);
             assertThat(leaver.exitStatus()).isIn(0, 143);
             assertThat(browser.consoleMessages()).isEmpty();
@@ -170,9 +179,10 @@ class PageIT {
                     .click();
             browser.awaitText("#theme", "Theme: light");
             browser.run(WATCH_THE_CONNECTION);
+            browser.run(WATCH_THE_NOTICES);
 
             shutDown(browser, centers.get(0).idOf("Gotham"));
-            browser.awaitText("#message", "Gotham is shutting down. Its superheroes move to the other centers.");
+            awaitNotice(browser, "Gotham is shutting down. Its superheroes move to the other centers.");
             browser.awaitText("#connection[data-state=live]", "Gotham is unavailable; connected to ", SHUTDOWN);
             assertThat((Number) browser.run(LONGEST_LOSS))
                     .satisfies(loss -> assertThat(loss.longValue()).isLessThan(NEXT_CENTER.toMillis()));
@@ -228,6 +238,13 @@ class PageIT {
             browser.awaitNone("#message");
             assertThat(browser.run("return window.loadedOnce")).isEqualTo(true);
         }
+    }
+
+    /** Waits until the page has shown a text, at any time since {@link #WATCH_THE_NOTICES}. */
+    private static void awaitNotice(Browser browser, String text) {
+        await().atMost(SHUTDOWN)
+                .untilAsserted(() -> assertThat(String.valueOf(browser.run("return [...notices]")))
+                        .contains(text));
     }
 
     /**
