@@ -16,8 +16,8 @@ final class ExchangeRounds {
     private static final int ROUNDS_PER_PAUSE = 16;
 
     /**
-     * Up to so many turns a second, a kind has no rounds. Each further turn adds a millisecond between two rounds. The number is low, because an
-     * overloaded instance also takes few turns, and needs the rounds most.
+     * A kind has no rounds up to this many turns a second. Each further turn a second puts the rounds 1 ms further apart. The threshold is
+     * low, because an overloaded instance completes few turns, but needs rounds most.
      */
     private static final int QUIET_TURNS = 20;
 

@@ -76,7 +76,8 @@ public final class Transport {
 
     /**
      * Runs a processor. The stage completes when the owner has answered and the backups have confirmed. It fails with an
-     * {@link IndeterminateOperationStateException} if one of them does not. A {@link BackupPolicy} can waive the confirmations.
+     * {@link IndeterminateOperationStateException} if one of them does not. If the {@link BackupPolicy} of the processor does not await the
+     * backups, the answer of the owner suffices.
      *
      * <p>Callbacks usually run on a partition thread. So they must neither block nor start an operation on several partitions.
      *
