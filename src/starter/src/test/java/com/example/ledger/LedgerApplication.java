@@ -106,7 +106,7 @@ public class LedgerApplication {
                 .build();
     }
 
-    private static List<String> plus(List<String> entries, String entry) {
+    static List<String> plus(List<String> entries, String entry) {
         return Stream.concat(entries.stream(), Stream.of(entry)).toList();
     }
 }

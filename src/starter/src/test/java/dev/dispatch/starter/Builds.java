@@ -11,10 +11,27 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.springframework.core.io.FileSystemResource;
+import org.springframework.core.io.support.PropertiesLoaderUtils;
+import org.springframework.util.CollectionUtils;
+import org.springframework.util.StringUtils;
 
 /** Builds earlier starters, and applications on a starter. */
 final class Builds {
     private Builds() {}
+
+    /** The commits whose starters share a cluster with today's, from the oldest to the latest. */
+    static List<String> compatibleStarters() throws IOException {
+        String commits = PropertiesLoaderUtils.loadProperties(new FileSystemResource(".ci/upgrades.properties"))
+                .getProperty("starters");
+        return List.of(StringUtils.tokenizeToStringArray(commits, ","));
+    }
+
+    /** Returns the jar of the latest compatible starter, which is today's if there is no other. CI builds only this one. */
+    static Path latestCompatibleStarter(Path folder) throws IOException, InterruptedException {
+        String commit = CollectionUtils.lastElement(compatibleStarters());
+        return commit == null ? Host.JAR : starter(commit, folder);
+    }
 
     /** Returns the jar of a commit's starter. The log of the build goes into the folder. */
     static Path starter(String commit, Path folder) throws IOException, InterruptedException {

@@ -23,10 +23,10 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.web.client.HttpServerErrorException;
 import org.springframework.web.client.RestClient;
 
-/** The released starter and today's never act beside each other, whichever starts first. */
+/** A released starter with another protocol and today's never act beside each other, whichever starts first. */
 @Nightly
 class MixedVersionsIT {
-    private static final String LATEST_RELEASE = "5596eab3";
+    private static final String RELEASE_WITH_SAME_TABLES = "5596eab3";
     private static final String OTHER_PROTOCOL = "The protocol of this version is";
     private static final String WAITS = "This instance takes no turns and no changes";
     private static final String ACTS = "This instance takes turns and changes";
@@ -78,8 +78,8 @@ class MixedVersionsIT {
 
     /** That release has today's tables, so a start that misses the other version joins it later, at its stored address. */
     @Test
-    void todaysVersionIsRefusedBesideTheLatestRelease() throws Exception {
-        try (Program first = start(Builds.starter(LATEST_RELEASE, folder), firstPorts)) {
+    void todaysVersionIsRefusedBeside5596eab3() throws Exception {
+        try (Program first = start(Builds.starter(RELEASE_WITH_SAME_TABLES, folder), firstPorts)) {
             first.awaitOutput(LedgerApplication.READY);
             Map<String, Object> list = sql.queryForMap(LIST);
 
@@ -94,8 +94,8 @@ class MixedVersionsIT {
     }
 
     @Test
-    void latestReleaseWaitsForTodaysVersion() throws Exception {
-        Path released = Builds.starter(LATEST_RELEASE, folder);
+    void starterOf5596eab3WaitsForTodaysVersion() throws Exception {
+        Path released = Builds.starter(RELEASE_WITH_SAME_TABLES, folder);
         try (Program first = start(Host.JAR, firstPorts)) {
             first.awaitOutput(LedgerApplication.READY);
             assertWaitsFor(first, released);

@@ -63,9 +63,18 @@ class ReleasedProgramIT {
     }
 
     @Test
+    void programOf5596eab3ContinuesFromTheLatestRelease() throws Exception {
+        assertBankContinuesFrom(Builds.latestCompatibleStarter(folder));
+    }
+
+    @Test
+    @Nightly
     void compiledProgramOf5596eab3ContinuesAfterAFullStop() throws Exception {
+        assertBankContinuesFrom(Builds.starter(BANK.commit(), folder));
+    }
+
+    private void assertBankContinuesFrom(Path released) throws IOException, InterruptedException {
         String database = PostgresqlServer.shared().createDatabase();
-        Path released = Builds.starter(BANK.commit(), folder);
         compile(BANK, released);
         List<String> atEachStart = List.of(
                 "Tested [Ada=400, Bob=20] with 1 dead letter at 2027-01-01T00:00:01Z",

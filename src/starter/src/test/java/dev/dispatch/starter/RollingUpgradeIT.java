@@ -2,6 +2,7 @@ package dev.dispatch.starter;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.MINUTES;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,49 +12,47 @@ import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.springframework.core.io.FileSystemResource;
-import org.springframework.core.io.support.PropertiesLoaderUtils;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.util.StringUtils;
-import org.springframework.web.client.ResourceAccessException;
-import org.springframework.web.client.RestClient;
 
-/** Deploys a new version of an application and rolls it back, while clients update its workers at every instance. */
-@Nightly
+/**
+ * Deploys a new version of an application with today's starter, and rolls it back, while clients change its workers at
+ * every instance. One instance crashes while both versions run.
+ */
 class RollingUpgradeIT {
-    private static final String TODAY = "today";
     private static final int INSTANCES = 2;
-    private static final int ACCOUNTS = 40;
+    private static final int ROUNDS_PER_STEP = 10;
     private static final int SIGTERM_STATUS = 143;
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-    private record Instance(Program program, RestClient client, AtomicInteger answers) {}
+    private record Instance(Program program, LedgerClient client) {}
 
     private final Path folder;
     private final String database = PostgresqlServer.shared().createDatabase();
+    private final JdbcTemplate sql =
+            new JdbcTemplate(new DriverManagerDataSource(database, PostgresqlServer.USER, PostgresqlServer.PASSWORD));
     private final int ports = FreePorts.first();
-    private final List<Instance> instances = new ArrayList<>();
     private final ScheduledExecutorService clients = Executors.newScheduledThreadPool(INSTANCES + 1);
-    private final AtomicInteger entries = new AtomicInteger();
-    private final Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
+    private final LedgerClient.History history = new LedgerClient.History();
 
-    /** The version that has acknowledged each entry. */
-    private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
+    /** The running instances, oldest first. */
+    private final List<Instance> instances = new ArrayList<>();
+
+    private int nextWebPort = ports + 20;
+    private volatile boolean isStarting;
 
     RollingUpgradeIT(@TempDir Path folder) {
         this.folder = folder;
@@ -65,57 +64,63 @@ class RollingUpgradeIT {
         instances.forEach(instance -> instance.program().close());
     }
 
-    /** The versions of Dispatch in the first version of the application. The second one has today's. */
-    static Stream<String> earlier() throws IOException {
-        String commits = PropertiesLoaderUtils.loadProperties(new FileSystemResource(".ci/upgrades.properties"))
-                .getProperty("starters");
-        return Stream.concat(Stream.of(TODAY), Stream.of(StringUtils.tokenizeToStringArray(commits, ",")));
+    @Test
+    void upgradeAndRollbackApplyEachAcknowledgedChangeOnce() throws Exception {
+        upgradeAndRollBack(Builds.latestCompatibleStarter(folder));
     }
 
-    @ParameterizedTest
-    @MethodSource("earlier")
-    void upgradeAndRollbackLoseNoAcknowledgedChange(String commit) throws Exception {
-        Path earlier = commit.equals(TODAY) ? Host.JAR : Builds.starter(commit, folder);
-        for (int i = 0; i < INSTANCES; i++) {
-            start(earlier, "first");
-        }
-        for (Instance instance : instances) {
-            serve(instance);
-        }
-
-        replaceEach(Host.JAR, "second");
-        replaceEach(earlier, "first");
-        terminate(instances.subList(instances.size() - INSTANCES, instances.size()));
-        clients.shutdown();
-        assertThat(clients.awaitTermination(1, MINUTES)).isTrue();
-
-        assertThat(failures).isEmpty();
-        assertThat(stored("entries")).doesNotHaveDuplicates().containsAll(acknowledged.keySet());
-        acknowledged.values().removeIf("first"::equals);
-        assertThat(stored("audited")).containsAll(acknowledged.keySet());
-        assertThat(query("SELECT name FROM dispatch_workers WHERE (state::json ->> 'turns')::int <> turn"))
-                .as("accounts that have lost the result of a turn")
-                .isEmpty();
+    static List<String> older() throws IOException {
+        List<String> commits = Builds.compatibleStarters();
+        return commits.subList(0, Math.max(0, commits.size() - 1));
     }
 
-    /** With a surge, as in the manifests of the example. */
-    private void replaceEach(Path starter, String version) throws IOException, InterruptedException {
-        for (int i = 0; i < INSTANCES; i++) {
-            Instance oldest = instances.get(instances.size() - INSTANCES);
-            serve(start(starter, version));
-            terminate(List.of(oldest));
-        }
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("older")
+    @Nightly
+    void upgradeFromAnOlderCommitAppliesEachAcknowledgedChangeOnce(String commit) throws Exception {
+        upgradeAndRollBack(Builds.starter(commit, folder));
+    }
+
+    @Test
+    @Nightly
+    void deployWithTheSameStarterAppliesEachAcknowledgedChangeOnce() throws Exception {
+        upgradeAndRollBack(Host.JAR);
+    }
+
+    /** Replaces the instances with a surge, as in the manifests of the example. */
+    private void upgradeAndRollBack(Path earlier) throws IOException, InterruptedException {
+        sql.execute("CREATE TABLE lines (line text PRIMARY KEY)");
+        serve(start(earlier, "first"), start(earlier, "first"));
+
+        serve(start(Host.JAR, "second"));
+        terminateOldest(1);
+        serve(start(Host.JAR, "second"));
+        terminateOldest(1);
+        awaitProgress();
+
+        serve(start(earlier, "first"));
+        // Both versions take over, with backups that have replayed the commands of today's version
+        killOldest();
+        serve(start(earlier, "first"));
+        terminateOldest(1);
+        awaitProgress();
+
+        finishWork();
+        terminateOldest(INSTANCES);
+        assertThat(history.failures).isEmpty();
+        assertAccountsAreWhole();
+        assertJournalIsWhole();
     }
 
     private Instance start(Path starter, String version) throws IOException {
-        int port = ports + 20 + instances.size();
+        int port = nextWebPort++;
         Program program = Program.java(
                 folder,
                 List.of(
                         "-cp",
                         Builds.classPath(Host.CLASSES, starter),
                         LedgerApplication.class.getName(),
-                        "--spring.profiles.active=" + version,
+                        "--spring.profiles.active=journal," + version,
                         "--server.address=127.0.0.1",
                         "--server.port=" + port,
                         "--spring.datasource.url=" + database,
@@ -124,45 +129,139 @@ class RollingUpgradeIT {
                         "--dispatch.store.type=application",
                         "--dispatch.cluster.discovery=database",
                         "--dispatch.cluster.tls=true",
+                        "--dispatch.web.local=true",
                         "--dispatch.bind-address=127.0.0.1",
                         "--dispatch.cluster.port=" + ports,
                         // So that a busy machine loses no instance
                         "--dispatch.cluster.failure-detection=20s"));
-        Instance instance = new Instance(program, RestClient.create("http://127.0.0.1:" + port), new AtomicInteger());
+        Instance instance = new Instance(program, new LedgerClient(port, history));
         instances.add(instance);
         return instance;
     }
 
-    /** Gives an instance a client for as long as it lives, and waits until that client has changed each account. */
-    private void serve(Instance instance) throws IOException {
-        instance.program().awaitOutput(LedgerApplication.READY);
-        var unused = clients.scheduleWithFixedDelay(() -> book(instance), 0, 25, MILLISECONDS);
-        await().atMost(2, MINUTES).until(() -> instance.answers().get() >= ACCOUNTS || !failures.isEmpty());
-    }
-
-    private void book(Instance instance) {
-        String entry = "" + entries.incrementAndGet();
-        try {
-            String version = instance.client()
-                    .post()
-                    .uri("/{account}/{entry}", instance.answers().get() % ACCOUNTS, entry)
-                    .retrieve()
-                    .body(String.class);
-            acknowledged.put(entry, Objects.requireNonNull(version));
-            instance.answers().incrementAndGet();
-        } catch (RuntimeException e) {
-            if (!(e instanceof ResourceAccessException)) { // else its server has stopped
-                failures.add(e);
-            }
-            throw e; // ends this client
+    /** Runs the client of each new instance for as long as that instance lives. */
+    private void serve(Instance... started) throws IOException {
+        isStarting = true;
+        for (Instance instance : started) {
+            instance.program().awaitOutput(LedgerApplication.READY);
+            clients.execute(() -> runRounds(instance.client()));
         }
+        isStarting = false;
+        awaitProgress();
     }
 
-    private static void terminate(List<Instance> stopping) throws IOException, InterruptedException {
-        stopping.forEach(instance -> instance.program().process().destroy());
+    /** Slows down while an instance starts, because that start needs the processors. */
+    private void runRounds(LedgerClient client) {
+        client.runRound();
+        var unused = clients.schedule(() -> runRounds(client), isStarting ? 400 : 10, MILLISECONDS);
+    }
+
+    /** Waits until the clients, the job and all accounts have advanced, and each instance has called all instances. */
+    private void awaitProgress() {
+        String runs = "SELECT count(*) FROM lines WHERE line LIKE 'job-%'";
+        String turns = "SELECT name || ' at turn ' || turn FROM dispatch_workers WHERE kind = 'accounts'";
+        List<String> runsBefore = query(runs);
+        List<String> turnsBefore = query(turns);
+        List<Long> processes = instances.stream()
+                .map(instance -> instance.program().process().pid())
+                .toList();
+        Map<LedgerClient, Integer> roundsBefore = instances.stream()
+                .map(Instance::client)
+                .collect(toMap(client -> client, LedgerClient::completedRounds));
+
+        awaitAsserted(() -> roundsBefore.forEach((client, before) -> {
+            assertThat(client.completedRounds()).as("rounds of a client").isGreaterThan(before + ROUNDS_PER_STEP);
+            assertThat(client.writers())
+                    .as("processes that have answered a client")
+                    .containsAll(processes);
+        }));
+        awaitAsserted(() -> {
+            assertThat(query(runs)).as("runs of the job").isNotEqualTo(runsBefore);
+            assertThat(query(turns))
+                    .as("accounts")
+                    .hasSize(LedgerClient.ACCOUNTS)
+                    .noneMatch(turnsBefore::contains);
+        });
+    }
+
+    private void terminateOldest(int count) throws IOException, InterruptedException {
+        List<Instance> stopping = instances.subList(0, count);
         for (Instance instance : stopping) {
-            assertThat(instance.program().awaitExit(SIGTERM_STATUS)).doesNotContain("ERROR", "\tat ");
+            instance.client().expectStop();
+            instance.program().process().destroy();
         }
+        for (Instance instance : stopping) {
+            assertNoError(instance.program().awaitExit(SIGTERM_STATUS));
+        }
+        stopping.clear();
+    }
+
+    private void killOldest() throws IOException {
+        Instance victim = instances.remove(0);
+        victim.client().expectStop();
+        instances.forEach(survivor -> survivor.client().expectFailover(true));
+        victim.program().close();
+        assertNoError(victim.program().output());
+        awaitProgress();
+        instances.forEach(survivor -> survivor.client().expectFailover(false));
+    }
+
+    /** Ends the clients and the job, and waits until all their messages are handled. */
+    private void finishWork() throws InterruptedException {
+        clients.shutdown();
+        assertThat(clients.awaitTermination(PATIENCE.toMinutes(), MINUTES)).isTrue();
+        LedgerClient operator = instances.get(0).client();
+        operator.pauseJob();
+        awaitAsserted(() -> {
+            assertThat(operator.isJobRunning()).as("the job runs").isFalse();
+            assertThat(query("SELECT body FROM dispatch_messages"))
+                    .as("waiting messages and dead letters")
+                    .isEmpty();
+            assertThat(query("SELECT name FROM dispatch_outbox"))
+                    .as("rows of the outbox")
+                    .isEmpty();
+            assertThat(stored("lines")).containsAll(query("SELECT line FROM lines"));
+        });
+    }
+
+    private void assertAccountsAreWhole() {
+        assertStoredOnce("entries", history.entries.keySet());
+        history.entries.values().removeIf("first"::equals);
+        assertStoredOnce("audited", history.entries.keySet());
+        assertThat(query("SELECT name FROM dispatch_workers WHERE (state::json ->> 'turns')::int <> turn"))
+                .as("accounts that have lost or doubled the result of a turn")
+                .isEmpty();
+    }
+
+    private void assertJournalIsWhole() {
+        assertStoredOnce("lines", history.lines);
+        assertThat(stored("lines"))
+                .filteredOn(line -> line.startsWith("repeat-"))
+                .as("handled repeats")
+                .isEmpty();
+        assertThat(stored("lines"))
+                .filteredOn(line -> !line.matches("(send|call)-.*"))
+                .as("lines of transactions and of the job")
+                .containsExactlyInAnyOrderElementsOf(query("SELECT line FROM lines"));
+    }
+
+    private void assertStoredOnce(String field, Collection<String> acknowledged) {
+        List<String> stored = stored(field);
+        assertThat(acknowledged)
+                .filteredOn(each -> !stored.contains(each))
+                .as("lost %s", field)
+                .isEmpty();
+        assertThat(stored).as("stored %s", field).doesNotHaveDuplicates();
+    }
+
+    private static void assertNoError(String log) {
+        assertThat(log).doesNotContain("ERROR", "\tat ");
+    }
+
+    private void awaitAsserted(ThrowingRunnable assertion) {
+        await().atMost(PATIENCE)
+                .failFast(() -> assertThat(history.failures).isEmpty())
+                .untilAsserted(assertion);
     }
 
     /** The elements of a list in all states. */
@@ -171,8 +270,7 @@ class RollingUpgradeIT {
                 "SELECT jsonb_path_query(state::jsonb, '$.%s[*]') #>> '{}' FROM dispatch_workers".formatted(field));
     }
 
-    private List<String> query(String sql) {
-        return new JdbcTemplate(new DriverManagerDataSource(database, PostgresqlServer.USER, PostgresqlServer.PASSWORD))
-                .queryForList(sql, String.class);
+    private List<String> query(String select) {
+        return sql.queryForList(select, String.class);
     }
 }
