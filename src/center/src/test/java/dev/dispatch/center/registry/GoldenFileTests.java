@@ -91,6 +91,11 @@ class GoldenFileTests extends SharedClusterTest {
     }
 
     @Test
+    void objectsOfBd7e38c7AreRead() {
+        assertRead(read("bd7e38c7"));
+    }
+
+    @Test
     void objectsOfThisVersionAreRead() {
         assertRead(written(gotham.hazelcast()));
         assertThat(Stream.of(

@@ -20,14 +20,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The file of a released version, after a graceful stop. */
+@ParameterizedClass
+@ValueSource(strings = {"9602d68", "bd7e38c7"})
 class ReleasedStoreTests {
-    private static final Path RELEASED = Path.of("src/center/src/test/resources/released/9602d68");
+    private static final Path RELEASED = Path.of("src/center/src/test/resources/released");
     private static final TurnRules RULES = new TurnRules(Duration.ofSeconds(1), 0.25, 0.5, 40, 40);
     private static final int PARTITIONS = 53;
 
@@ -44,9 +48,15 @@ class ReleasedStoreTests {
     private ConnectionPool pool = ConnectionPool.postgresql("jdbc:postgresql:unused", null, null);
     private HeroDatabase database = new HeroDatabase(pool, Dialect.SQLITE, "", "");
 
+    private final Path files;
+
+    ReleasedStoreTests(String version) {
+        files = RELEASED.resolve(version);
+    }
+
     @BeforeEach
     void open() throws IOException {
-        Path file = Files.copy(RELEASED.resolve("heroes.sqlite.db"), folder.resolve("heroes.db"));
+        Path file = Files.copy(files.resolve("heroes.sqlite.db"), folder.resolve("heroes.db"));
         pool = ConnectionPool.sqlite(file);
         database = new HeroDatabase(pool, Dialect.SQLITE, file.toString(), "dispatch");
         database.migrate();
@@ -62,7 +72,7 @@ class ReleasedStoreTests {
     @Test
     void livingHeroesGoOnAsTheyDidInTheReleasedVersion() throws IOException {
         JsonMapper json = new JsonMapper();
-        JsonNode heroes = json.readTree(Files.readString(RELEASED.resolve("living-heroes.json")));
+        JsonNode heroes = json.readTree(Files.readString(files.resolve("living-heroes.json")));
 
         assertThat(heroes).isNotEmpty().allSatisfy(hero -> {
             WorkerSnapshot now =

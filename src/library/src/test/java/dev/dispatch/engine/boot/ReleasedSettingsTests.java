@@ -42,7 +42,8 @@ class ReleasedSettingsTests {
             resources = {
                 "/released/35a3e0a/settings.txt",
                 "/released/732c7881/settings.txt",
-                "/released/5596eab3/settings.txt"
+                "/released/5596eab3/settings.txt",
+                "/released/bd7e38c7/settings.txt"
             },
             delimiter = '|',
             numLinesToSkip = 1)
@@ -69,6 +70,9 @@ class ReleasedSettingsTests {
         switch (name) {
             case "dispatch.enabled" ->
                 assertThat(hasBean(context, WorkerEngine.class)).hasToString(expected);
+            case "dispatch.caller-only" ->
+                assertThat(((EngineContext) UnstartedApplication.engine(context)).isCallerOnly())
+                        .hasToString(expected);
             case "dispatch.web.enabled" ->
                 assertThat(hasBean(context, RouterFunction.class)).hasToString(expected);
             case "dispatch.web.path" -> assertThat(webSetting(context, "path")).isEqualTo(expected);

@@ -41,7 +41,7 @@ import tools.jackson.databind.json.JsonMapper;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReleasedWorkersApiTests {
     /** The oldest comes last, because its requests terminate the workers. */
-    private static final List<String> VERSIONS = List.of("5596eab3", "732c7881", "35a3e0a");
+    private static final List<String> VERSIONS = List.of("bd7e38c7", "5596eab3", "732c7881", "35a3e0a");
 
     private final Path store;
     private final ConfigurableApplicationContext application;

@@ -21,6 +21,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.MediaType;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.json.JsonContent;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
 import org.springframework.web.context.WebApplicationContext;
@@ -99,13 +101,45 @@ class ReleasedWorkersTests {
                         instance, LISTING, read("732c7881/load.postgresql.json").toString()));
     }
 
-    /** Each of the accounts a0 to a5 has 100 cents, from a deposit with the key "first". */
     @ParameterizedTest
     @DatabaseSource
     void storeOf5596eab3OpensWholeWithItsMessagesKeysAndJob(TestDatabase database) throws IOException {
-        JsonNode before = read("5596eab3/workers." + name(database) + ".json");
+        assertAccountsOpenWhole(database, "5596eab3/workers", (api, sql) -> {});
+    }
 
-        try (HikariDataSource pool = ItemApplication.pool(restore(database, "5596eab3/workers"));
+    @Test
+    void storeOfBd7e38c7OpensWholeWithItsMessagesKeysAndJob() throws IOException {
+        assertAccountsOpenWhole(TestDatabase.POSTGRESQL, "bd7e38c7/workers", (api, sql) -> {});
+    }
+
+    /**
+     * The account "gone" was terminated while the lookup of keys failed. So its two waiting deposits have the status
+     * {@code UNCHECKED}. The key "first" is a repeat, and the key "second" is new.
+     */
+    @ParameterizedTest
+    @DatabaseSource
+    void uncheckedMessageOfBd7e38c7BecomesADeadLetterUnlessItIsARepeat(TestDatabase database) throws IOException {
+        assertAccountsOpenWhole(database, "bd7e38c7/unchecked", (api, sql) -> {
+            await().untilAsserted(() -> assertThat(
+                            sql.queryForList("SELECT status FROM dispatch_messages WHERE name = 'gone'", String.class))
+                    .containsExactly("DEAD"));
+            assertThat(api.get().uri(DEAD_LETTERS + "?name=gone")).bodyJson().isLenientlyEqualTo("""
+                    {content: [{idempotencyKey: 'second', bodyText: '{"idempotencyKey":"second","cents":50}'}]}""");
+            assertThat(api.post()
+                            .uri(DEAD_LETTERS + "/discard")
+                            .contentType(MediaType.APPLICATION_JSON)
+                            .content("{\"name\": \"gone\", \"all\": true}"))
+                    .hasStatusOk();
+        });
+    }
+
+    /** Each of the accounts a0 to a5 has 100 cents, from a deposit with the key "first". */
+    private void assertAccountsOpenWhole(
+            TestDatabase database, String store, BiConsumer<MockMvcTester, JdbcTemplate> firstChecks)
+            throws IOException {
+        JsonNode before = read(store + "." + name(database) + ".json");
+
+        try (HikariDataSource pool = ItemApplication.pool(restore(database, store));
                 ConfigurableApplicationContext instance = ItemApplication.on(pool)
                         .sources(ReleasedAccounts.class)
                         .run(
@@ -116,6 +150,7 @@ class ReleasedWorkersTests {
             @SuppressWarnings("unchecked") // the name of the bean says its kind
             Workers<Account> accounts = instance.getBean("accountsWorkers", Workers.class);
 
+            firstChecks.accept(api, new JdbcTemplate(pool));
             assertListed(api, "/dispatch/api/workers/accounts" + LISTING, before.required("workers"));
             assertListed(api, "/dispatch/api/kinds/accounts/messages?name=a3", before.required("mailbox"));
             assertListed(api, DEAD_LETTERS, before.required("deadLetters"));

@@ -13,36 +13,42 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Programs that were written against a released version keep working: its calls, fields and metrics are still there. */
 @CenterTest
 @Slow
+@ParameterizedClass
+@ValueSource(strings = {"9602d68", "bd7e38c7"})
 class ReleasedApiTests {
-    private static final Path RELEASED = Path.of("src/center/src/test/resources/released/9602d68");
+    private static final Path RELEASED = Path.of("src/center/src/test/resources/released");
 
     /** Texts for people, and the address of the server. */
     private static final Set<String> IGNORED = Set.of("info", "servers", "tags", "summary", "description", "example");
 
     private final Visitor program;
-    private final JsonNode released;
     private final JsonNode present;
 
-    ReleasedApiTests(Visitor program) throws IOException {
+    @Parameter
+    String version = "";
+
+    ReleasedApiTests(Visitor program) {
         this.program = program;
-        released = new JsonMapper().readTree(Files.readString(RELEASED.resolve("openapi.json")));
         present = program.read("/v3/api-docs");
     }
 
     @Test
     void releasedCallsAndFieldsRemain() {
-        assertThat(missing("", released, present)).isEmpty();
+        assertThat(missing("", released(), present)).isEmpty();
     }
 
     @Test
     void releasedRequestsNeedNothingNew() {
-        assertThat(required(present)).isNotEmpty().isSubsetOf(required(released));
+        assertThat(required(present)).isNotEmpty().isSubsetOf(required(released()));
     }
 
     @Test
@@ -51,11 +57,15 @@ class ReleasedApiTests {
 
         String metrics = program.get("/actuator/prometheus").body();
         assertThat(metrics.lines())
-                .containsAll(Files.readAllLines(RELEASED.resolve("metrics.txt")))
+                .containsAll(Files.readAllLines(RELEASED.resolve(version).resolve("metrics.txt")))
                 .contains("dispatch_centers 1.0");
         assertThat(metrics)
                 .contains("{outcome=\"won\"}", "{outcome=\"lost\"}", "{outcome=\"rested\"}")
                 .contains("{reason=\"leave\"}", "{reason=\"rebalance\"}", "{le=\"0.1\"}");
+    }
+
+    private JsonNode released() {
+        return JsonMapper.shared().readTree(RELEASED.resolve(version).resolve("openapi.json"));
     }
 
     /** Lists the places where the present description lacks or changes something of the released one. */
@@ -86,6 +96,7 @@ class ReleasedApiTests {
 
     /** The parameters and fields that requests to the released paths must have. */
     private Set<String> required(JsonNode api) {
+        JsonNode released = released();
         return api.path("paths")
                 .propertyStream()
                 .filter(path -> released.path("paths").has(path.getKey()))
