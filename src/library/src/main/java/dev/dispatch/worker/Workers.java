@@ -65,8 +65,9 @@ public interface Workers<S> {
      *
      * <p>The outcome is as safe as any other change when this method returns, or throws a {@link MessageFailedException}.
      *
-     * <p>In a read-only transaction, this method throws a {@link WorkersUnavailableException} if the waiting callers would
-     * hold all connections of the pool, because a receiver may need one.
+     * <p>A caller holds a connection in a read-only transaction, and with JPA's open-in-view. If such callers hold the whole
+     * pool while the kind waits for a connection, one of them gets a {@link WorkersUnavailableException} after a second.
+     * In the next ten seconds, a caller with the last connection is refused before its message is sent.
      *
      * <p>If the last state of an ended worker is no longer kept, a repeat returns the state from {@link Receiver#initial}, or
      * throws a {@link NoSuchElementException} if that state is null.
@@ -135,8 +136,8 @@ public interface Workers<S> {
      * @throws NoSuchElementException if there is no such worker
      * @throws UnreadableStateException if its state does not fit the type
      * @throws IllegalStateException if called from a turn while that worker is running: two turns could wait for each other
-     * @throws WorkersUnavailableException if called in a transaction while the running turn waits for a connection, and waiting callers hold the
-     *     whole pool
+     * @throws WorkersUnavailableException if waiting callers hold all connections of a pool while the kind waits for one;
+     *     see {@link #call}
      */
     S update(String name, UnaryOperator<S> change);
 

@@ -53,6 +53,7 @@ public final class ApplicationDatabase {
 
     private final boolean checksSettings;
     private final boolean hasOneConnection;
+    private final boolean borrowsConnections;
 
     private volatile @Nullable Dialect dialect;
     private volatile long warnedAt = System.nanoTime() - WARNING_PERIOD.toNanos();
@@ -78,6 +79,7 @@ public final class ApplicationDatabase {
                 : Optional.empty();
         Optional<HikariConnector> own = hikari.filter(HikariConnector::allowsAnotherConnection);
         this.hasOneConnection = hikari.isPresent() && own.isEmpty();
+        this.borrowsConnections = own.isEmpty();
         DataSource source = new DelegatingDataSource(pool) {
             @Override
             public Connection getConnection() {
@@ -90,6 +92,11 @@ public final class ApplicationDatabase {
             }
         };
         this.connections = own.isPresent() ? new ConnectionPool(source, null, own.get()::expiry) : source;
+    }
+
+    /** Whether the store must wait while the pool of the application is exhausted. */
+    public boolean borrowsConnections() {
+        return borrowsConnections;
     }
 
     /** Returns the access to these tables. Does not connect. */

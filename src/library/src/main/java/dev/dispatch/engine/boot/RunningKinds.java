@@ -21,7 +21,6 @@ import dev.dispatch.engine.turn.NamingStrategyCheck;
 import dev.dispatch.engine.turn.NewsListener;
 import dev.dispatch.engine.turn.TurnLoopLifecycle;
 import dev.dispatch.engine.turn.pool.ApplicationPool;
-import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.TaskFailures;
@@ -115,7 +114,7 @@ final class RunningKinds {
                 new HeapBudget(survey::measure, System::nanoTime),
                 Acknowledgments.register(member, instances.process()),
                 followUps,
-                new CallerLimit(gates));
+                gates);
     }
 
     private FollowUpDelivery.@Nullable Kind findForFollowUps(String kind) {

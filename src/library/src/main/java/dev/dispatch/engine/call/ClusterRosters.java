@@ -6,6 +6,7 @@ import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.turn.CurrentTurn;
+import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.grid.registry.RosterCommand;
@@ -111,8 +112,8 @@ final class ClusterRosters implements RosterAccess, ReplySource {
     }
 
     @Override
-    public Reply await(Function<Message.Caller, Message> send, Duration timeout) {
-        return connection().replies().await(send, timeout);
+    public Reply await(Function<Message.Caller, Message> send, Duration timeout, CallerLimit.Wait wait) {
+        return connection().replies().await(send, timeout, wait);
     }
 
     @Override

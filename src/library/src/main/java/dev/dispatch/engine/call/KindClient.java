@@ -18,6 +18,7 @@ import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.OutboxWriter;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
+import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.registry.PageRequest;
 import dev.dispatch.grid.registry.RosterAccess;
@@ -26,6 +27,7 @@ import dev.dispatch.grid.registry.WorkerPager;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerQuery;
 import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -50,7 +52,7 @@ public class KindClient<S> implements OutboxRelay.Kind {
             HeapBudget heap,
             Acknowledgments acknowledgments,
             FollowUpForwarder followUps,
-            CallerLimit callers) {}
+            List<PoolGate> gates) {}
 
     private final WorkerKind<S> kind;
     private final ClusterRosters rosters = new ClusterRosters();
@@ -75,12 +77,16 @@ public class KindClient<S> implements OutboxRelay.Kind {
         pager = new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS);
         store.map(WorkerStore::outbox)
                 .ifPresent(outbox -> workers.onCommit.useOutbox(new OutboxWriter(outbox, client.rosters())));
-        workers.updater.limitWaits(shared.callers());
+        workers.callers.set(new CallerLimit(
+                kind.name(),
+                shared.gates(),
+                store.flatMap(WorkerStore::borrowedPool).orElse(null),
+                kind.settings().awaitStore() || client.properties().store().acknowledge() == Acknowledge.STORED));
         ReplySource replies =
                 new ReplyWaiter(rosters, client, shared.acknowledgments(), workers.clock, CompletableFuture::new);
         rosters.open(
                 store.isPresent() ? new DurableCallClient(kind.name(), client, shared.acknowledgments()) : client,
-                (send, timeout) -> shared.callers().admit(() -> replies.await(send, timeout)),
+                replies,
                 shared.heap());
     }
 

@@ -3,6 +3,7 @@ package dev.dispatch.engine.call;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSelection;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -38,6 +40,9 @@ public class KindWorkers<S> implements Workers<S> {
     final MessageSender<S> sender;
     final KindOnCommit<S> onCommit;
 
+    /** Set when the engine starts, which finds the connection pools. */
+    final AtomicReference<CallerLimit> callers = new AtomicReference<>(CallerLimit.NONE);
+
     /** Creates workers without a store. */
     public KindWorkers(WorkerKind<S> kind, RosterAccess rosters, ReplySource replies, InstantSource clock) {
         this(kind, rosters, replies, KeyChecker.WITHOUT_STORE, clock);
@@ -52,8 +57,8 @@ public class KindWorkers<S> implements Workers<S> {
         this.reader = new WorkerReader<>(kind, rosters);
         this.encoder = new WorkerEncoder<>(kind);
         this.enlister = new WorkerEnlister<>(encoder, rosters, clock);
-        this.updater = new StateUpdater<>(encoder, reader, enlister, rosters, clock);
-        this.sender = new MessageSender<>(encoder, rosters, replies, keys, clock);
+        this.updater = new StateUpdater<>(encoder, reader, enlister, rosters, callers::get, clock);
+        this.sender = new MessageSender<>(encoder, rosters, replies, keys, callers::get, clock);
         this.onCommit = new KindOnCommit<>(this);
     }
 

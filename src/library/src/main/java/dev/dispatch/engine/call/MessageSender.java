@@ -11,6 +11,7 @@ import dev.dispatch.engine.store.outbox.CurrentTransaction;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.Rejections;
 import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.worker.MailboxFullException;
 import dev.dispatch.worker.MessageFailedException;
@@ -21,13 +22,19 @@ import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.InstantSource;
 import java.util.NoSuchElementException;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Puts messages into the mailboxes of one kind. Thread-safe. */
 record MessageSender<S>(
-        WorkerEncoder<S> encoder, RosterAccess rosters, ReplySource replies, KeyChecker keys, InstantSource clock) {
+        WorkerEncoder<S> encoder,
+        RosterAccess rosters,
+        ReplySource replies,
+        KeyChecker keys,
+        Supplier<CallerLimit> callers,
+        InstantSource clock) {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
@@ -38,13 +45,7 @@ record MessageSender<S>(
     S call(String name, WorkerMessage<S> message) {
         WorkerKind<S> kind = encoder.kind();
         requireFreeToWait();
-        Reply reply = replies.await(
-                caller -> {
-                    Message encoded = encoder.newMessage(name, message, clock.millis(), caller);
-                    deliver(encoded);
-                    return encoded;
-                },
-                kind.settings().timeout().plus(StateUpdater.EXTRA_WAIT));
+        Reply reply = sendAndAwait(name, message);
         byte[] state = reply.state();
         if (state == null) {
             throw new MessageFailedException(reply.failure(), Rejections.reasonOf(reply.failure()));
@@ -53,6 +54,20 @@ record MessageSender<S>(
             return kind.codec().read(state).state();
         } catch (IllegalStateException e) {
             throw new UnreadableStateException(kind.name(), reply.name(), e);
+        }
+    }
+
+    private Reply sendAndAwait(String name, WorkerMessage<S> message) {
+        try (CallerLimit.Wait wait = callers.get().begin()) {
+            return replies.await(
+                    caller -> {
+                        Message encoded = encoder.newMessage(name, message, clock.millis(), caller);
+                        wait.admitMessage(encoded.key() != null);
+                        deliver(encoded);
+                        return encoded;
+                    },
+                    encoder.kind().settings().timeout().plus(StateUpdater.EXTRA_WAIT),
+                    wait);
         }
     }
 

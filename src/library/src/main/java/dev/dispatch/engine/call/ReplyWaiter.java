@@ -7,10 +7,12 @@ import dev.dispatch.engine.cluster.protocol.MessageCommand.CallProgress;
 import dev.dispatch.engine.model.Acknowledgment;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -39,17 +41,19 @@ public record ReplyWaiter(
     private static final long POLL_MILLIS = 300;
 
     @Override
-    public Reply await(Function<Message.Caller, Message> send, Duration timeout) {
+    public Reply await(Function<Message.Caller, Message> send, Duration timeout, CallerLimit.Wait wait) {
         CompletableFuture<Acknowledgment> push = futures.get();
         long ticket = acknowledgments.expect(push);
         try {
-            return awaitReply(send.apply(new Message.Caller(client.instances().process(), ticket)), push, timeout);
+            return awaitReply(
+                    send.apply(new Message.Caller(client.instances().process(), ticket)), push, timeout, wait);
         } finally {
             acknowledgments.forget(ticket);
         }
     }
 
-    private Reply awaitReply(Message message, CompletableFuture<Acknowledgment> firstPush, Duration timeout) {
+    private Reply awaitReply(
+            Message message, CompletableFuture<Acknowledgment> firstPush, Duration timeout, CallerLimit.Wait wait) {
         long start = client.nanoTime().getAsLong();
         CompletableFuture<Acknowledgment> push = firstPush;
         do {
@@ -61,6 +65,10 @@ public record ReplyWaiter(
             }
             if (pushed != null) {
                 push = futures.get(); // that reply is undone, and a poll finds the next one
+            }
+            Optional<String> deadlock = wait.findDeadlock();
+            if (deadlock.isPresent()) {
+                throw ReplySource.noReply(message, deadlock.get(), null);
             }
         } while (Duration.ofNanos(client.nanoTime().getAsLong() - start).compareTo(timeout) < 0);
         throw ReplySource.noReply(message, "the call has timed out after %d s".formatted(timeout.toSeconds()), null);

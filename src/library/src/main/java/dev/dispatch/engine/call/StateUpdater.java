@@ -14,7 +14,6 @@ import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
@@ -22,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -48,25 +48,23 @@ final class StateUpdater<S> {
     private final WorkerEnlister<S> enlister;
     private final RosterAccess rosters;
     private final InstantSource clock;
-    private volatile CallerLimit callers = new CallerLimit(List.of());
+    private final Supplier<CallerLimit> callers;
 
     StateUpdater(
             WorkerEncoder<S> encoder,
             WorkerReader<S> reader,
             WorkerEnlister<S> enlister,
             RosterAccess rosters,
+            Supplier<CallerLimit> callers,
             InstantSource clock) {
         this.encoder = encoder;
         this.reader = reader;
         this.enlister = enlister;
         this.rosters = rosters;
+        this.callers = callers;
         this.clock = clock;
         this.kind = encoder.kind();
         this.commands = new UpdateCommands<>(kind, clock);
-    }
-
-    void limitWaits(CallerLimit limit) {
-        callers = limit;
     }
 
     S update(String name, UnaryOperator<S> change) {
@@ -132,6 +130,15 @@ final class StateUpdater<S> {
 
     /** Reads a worker and tries a change, until the change is made. The worker is null if there is none. */
     private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, WorkerRoster.UpdateResult> change) {
+        // A turn never waits for a busy worker, and a look at its connections would count as its first use of a pool
+        CallerLimit limit = CurrentTurn.isPresent() ? CallerLimit.NONE : callers.get();
+        try (CallerLimit.Wait wait = limit.begin()) {
+            retryUntilMade(name, change, wait);
+        }
+    }
+
+    private void retryUntilMade(
+            String name, Function<@Nullable WorkerSnapshot, WorkerRoster.UpdateResult> change, CallerLimit.Wait wait) {
         long start = System.nanoTime();
         for (long pause = 1; ; pause = Math.min(2 * pause, MAX_BACKOFF_MILLIS)) {
             WorkerRoster.UpdateResult result = locks.withLock(name, () -> attempt(name, change));
@@ -146,7 +153,8 @@ final class StateUpdater<S> {
                 throw new WorkersUnavailableException(
                         "%s was busy for %d s, and is not updated".formatted(name, waited.toSeconds()), null);
             }
-            callers.pause(pause);
+            wait.admitRetry();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
         }
     }
 

@@ -9,6 +9,7 @@ import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.grid.sql.TableNames;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ways in which an instance reaches its store. They use separate connections, so that a long save delays neither a heartbeat nor a
@@ -18,14 +19,22 @@ import javax.sql.DataSource;
  * @param heartbeats serves the {@link InstanceTable}, with a short timeout
  * @param lookups serves the {@link StoreReader}
  * @param keys serves the {@link KeyLookups}, with a short timeout
+ * @param borrowedPool the bean of the application that lends these connections; null if the store opens them itself
  */
-record StoreConnections(Database saves, Database heartbeats, Database lookups, Database keys) {
+record StoreConnections(
+        Database saves,
+        Database heartbeats,
+        Database lookups,
+        Database keys,
+        @Nullable DataSource borrowedPool) {
     /** For a store in the database of the application. */
     static StoreConnections to(DataSource bean, TableNames names) {
+        ApplicationDatabase saves = new ApplicationDatabase(bean);
         return of(
-                new ApplicationDatabase(bean).withTables(names),
+                saves.withTables(names),
                 new ApplicationDatabase(bean, HeartbeatTimes.STATEMENT_TIMEOUT).withTables(names),
-                new ApplicationDatabase(bean, KeyLookups.TIMEOUT).withTables(names));
+                new ApplicationDatabase(bean, KeyLookups.TIMEOUT).withTables(names),
+                saves.borrowsConnections() ? bean : null);
     }
 
     /** For a store with a file or URL of its own. */
@@ -34,19 +43,21 @@ record StoreConnections(Database saves, Database heartbeats, Database lookups, D
         if (location.file() != null) {
             // All share one pool, because all connections must be reopened together if somebody replaces the file
             Database file = new Database(ConnectionPool.to(location, settings, true), Dialect.SQLITE, place, names);
-            return new StoreConnections(file, file, file, file);
+            return new StoreConnections(file, file, file, file, null);
         }
         Supplier<Database> server = () ->
                 new Database(ConnectionPool.to(location, settings), Dialect.POSTGRESQL, place, names).onlyOnPrimary();
-        return of(server.get(), server.get(), server.get());
+        return of(server.get(), server.get(), server.get(), null);
     }
 
-    private static StoreConnections of(Database saves, Database heartbeats, Database keys) {
+    private static StoreConnections of(
+            Database saves, Database heartbeats, Database keys, @Nullable DataSource borrowedPool) {
         return new StoreConnections(
                 saves,
                 heartbeats.withStrictTimeout(HeartbeatTimes.STATEMENT_TIMEOUT),
                 saves.withoutIdleConnections(),
-                keys.withStrictTimeout(KeyLookups.TIMEOUT));
+                keys.withStrictTimeout(KeyLookups.TIMEOUT),
+                borrowedPool);
     }
 
     void close() {

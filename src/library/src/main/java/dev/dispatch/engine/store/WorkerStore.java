@@ -196,6 +196,11 @@ public final class WorkerStore {
         return outbox;
     }
 
+    /** The bean from which the store borrows its connections; empty if the store opens them itself. */
+    public Optional<DataSource> borrowedPool() {
+        return Optional.ofNullable(connections.borrowedPool());
+    }
+
     /** The file, URL or database, for messages. */
     public String place() {
         return connections.saves().place;

@@ -108,7 +108,7 @@ public final class TurnLoop<S> {
         this.events = new Loop("workers-" + kind.name(), () -> BatchScope.call(this::step), RECHECK_MILLIS, errors);
         this.links = new RosterLinks(client.rosters(), new DeadlinePoller(client.rosters(), events, errors));
         this.cluster = new ClusterTracker(client, links, this::interrupt);
-        PoolLimit poolLimit = new PoolLimit(pools, kind.settings().limit(), clock);
+        PoolLimit poolLimit = new PoolLimit(kind.name(), pools, kind.settings().limit(), clock);
         this.executor = new TurnExecutor(kind, threads, poolLimit, rate, events::wake);
         this.unrecorded = new UnrecordedTurns(kind.name(), executor, client.nanoTime());
     }

@@ -15,17 +15,13 @@ import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Phaser;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
-import org.springframework.transaction.support.TransactionTemplate;
 
-/** Calls in each phase of an application, and in its transactions. */
+/** Calls in each phase of an application. */
 @Slow
 class SpringLifecycleTests {
     private final CounterApplication.Cluster cluster = new CounterApplication.Cluster();
@@ -84,32 +80,6 @@ class SpringLifecycleTests {
 
         Workers<Integer> next = countersOf(cluster.start());
         await().until(() -> next.find("Counter").orElseThrow().state() == 111);
-    }
-
-    @Test
-    void callThatWouldLeaveReceiversNoConnectionIsRefused() {
-        var instance = cluster.start();
-        TransactionTemplate reading = transactionsOf(instance);
-        reading.setReadOnly(true);
-        Phaser poolIsFull = new Phaser(10);
-        List<CompletableFuture<String>> calls = IntStream.range(0, 10)
-                .mapToObj(number -> CompletableFuture.supplyAsync(
-                                () -> {
-                                    reading.executeWithoutResult(status -> {
-                                        poolIsFull.arriveAndAwaitAdvance();
-                                        countersOf(instance).call("Counter", new Add(1));
-                                    });
-                                    return "answered";
-                                },
-                                task -> new Thread(task).start())
-                        .exceptionally(String::valueOf))
-                .toList();
-
-        assertThat(calls.stream().map(CompletableFuture::join).filter(outcome -> !outcome.equals("answered")))
-                .singleElement()
-                .asString()
-                .contains("Call outside the transaction");
-        assertThat(countersOf(instance).call("Counter", new Add(0))).isEqualTo(9);
     }
 
     @Test

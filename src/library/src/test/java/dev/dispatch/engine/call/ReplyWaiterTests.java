@@ -13,6 +13,7 @@ import dev.dispatch.engine.cluster.protocol.MessageCommand.CallProgress;
 import dev.dispatch.engine.model.Acknowledgment;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.testing.TestSettings;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -42,7 +43,8 @@ class ReplyWaiterTests {
                             cluster.acknowledgments.receive(List.of(pushed));
                             return message;
                         },
-                        Duration.ofSeconds(3));
+                        Duration.ofSeconds(3),
+                        CallerLimit.NONE.begin());
     }
 
     private void pollFinds(@Nullable Reply reply, boolean isWaiting) {

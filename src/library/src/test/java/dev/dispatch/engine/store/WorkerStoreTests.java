@@ -135,7 +135,7 @@ class WorkerStoreTests {
             }
         };
         store = new WorkerStore(
-                        new StoreConnections(database, database, database, database),
+                        new StoreConnections(database, database, database, database, null),
                         table,
                         null,
                         TestSettings.of().store(),

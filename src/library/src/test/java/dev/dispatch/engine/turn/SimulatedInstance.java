@@ -16,7 +16,6 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
-import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.RosterAccess;
@@ -116,7 +115,7 @@ final class SimulatedInstance {
                         world.heaps.budget(this, PlantedBug.OUTBOX_IGNORES_HEAP),
                         acknowledgments,
                         forwarder(),
-                        new CallerLimit(List.of())));
+                        List.of()));
         calls = store == null ? client : new DurableCallClient(kind.name(), client, acknowledgments);
         watch = new ClusterMonitor(client, clock, TaskUtils.LOG_AND_PROPAGATE_ERROR_HANDLER);
         watching = new SimulatedThread(time, this::after, () -> Math.max(POLL_MILLIS, watch.step()));

@@ -369,7 +369,7 @@ class TurnLoopTests {
         gates = List.of(new PoolGate(
                 new ApplicationPool("dataSource", List.of("key"), () -> 4, active::get, () -> 0), () -> now));
         // A turn of another kind takes the guaranteed place, and never ends
-        var unused = new PoolLimit(gates, 1, () -> now).openTicket();
+        var unused = new PoolLimit("other", gates, 1, () -> now).openTicket();
         TransactionSynchronizationManager.getResource("key");
         Set<Thread> begun = ConcurrentHashMap.newKeySet();
         worker = (state, turn) -> {

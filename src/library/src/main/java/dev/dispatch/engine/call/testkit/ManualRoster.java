@@ -15,6 +15,7 @@ import dev.dispatch.engine.turn.NewsListener;
 import dev.dispatch.engine.turn.RetryBackoff;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.WorkerSettings;
+import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.grid.registry.RosterCommand;
@@ -158,7 +159,7 @@ public final class ManualRoster<S> implements RosterAccess, ReplySource {
     }
 
     @Override
-    public Reply await(Function<Message.Caller, Message> send, Duration timeout) {
+    public Reply await(Function<Message.Caller, Message> send, Duration timeout, CallerLimit.Wait wait) {
         Message message = send.apply(new Message.Caller(PROCESS, 0));
         clock.pass(Duration.ZERO);
         Reply reply = roster.messages().findReply(message.id());

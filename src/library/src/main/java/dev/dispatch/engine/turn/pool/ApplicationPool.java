@@ -37,6 +37,11 @@ import org.springframework.util.ReflectionUtils;
 public record ApplicationPool(
         String bean, List<Object> keys, IntSupplier size, IntSupplier active, IntSupplier waiting) {
     private static final String JPA = "org.springframework.orm.jpa.EntityManagerFactoryInfo";
+
+    /** The getters that lead from Spring's holder of an entity manager through Hibernate's SPI to its connection. */
+    private static final List<String> HIBERNATE_IS_CONNECTED = List.of(
+            "getEntityManager", "getDelegate", "getJdbcCoordinator", "getLogicalConnection", "isPhysicallyConnected");
+
     private static final Logger log = LoggerFactory.getLogger(ApplicationPool.class);
 
     /** Finds the pools of HikariCP, also behind proxies. Creates no lazy bean, and opens no connection. */
@@ -117,9 +122,30 @@ public record ApplicationPool(
         return TransactionSynchronizationManager.isActualTransactionActive();
     }
 
-    /** Whether Spring has bound a connection or an entity manager of this pool to the calling thread. */
-    boolean isBoundToThisThread() {
-        return keys.stream().anyMatch(TransactionSynchronizationManager::hasResource);
+    /** Whether the calling thread holds a connection of this pool through Spring. In doubt, it does. */
+    boolean isHeldByThisThread() {
+        return keys.stream().anyMatch(key -> {
+            Object holder = TransactionSynchronizationManager.getResource(key);
+            return holder != null && (key instanceof DataSource || mayBeConnected(holder));
+        });
+    }
+
+    /** With open-in-view, each request has an entity manager, which connects at its first query. JPA itself cannot tell whether it has. */
+    private static boolean mayBeConnected(Object entityManagerHolder) {
+        Object value = entityManagerHolder;
+        try {
+            for (String name : HIBERNATE_IS_CONNECTED) {
+                Method getter = value == null ? null : ReflectionUtils.findMethod(value.getClass(), name);
+                if (getter == null) {
+                    return true; // another provider
+                }
+                ReflectionUtils.makeAccessible(getter);
+                value = ReflectionUtils.invokeMethod(getter, value);
+            }
+        } catch (RuntimeException e) {
+            log.debug("Cannot tell whether the entity manager has a connection", e);
+        }
+        return !Boolean.FALSE.equals(value);
     }
 
     /** A class of its own, which is loaded only if the application has HikariCP. */

@@ -1,77 +1,116 @@
 package dev.dispatch.engine.turn.pool;
 
 import dev.dispatch.worker.WorkersUnavailableException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiPredicate;
-import java.util.function.Supplier;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps callers from holding all connections of a pool while they wait for workers. A worker that needs a connection would wait for its own
- * caller. Thread-safe.
+ * Ends the deadlock in which callers hold all connections of a pool, while the workers that they wait for need one. Each
+ * kind has its own limit, and {@link PoolCallers} has the rules. Thread-safe.
  */
 public final class CallerLimit {
-    private final Map<PoolGate, AtomicInteger> callers = new LinkedHashMap<>();
+    /** Refuses nothing. */
+    public static final CallerLimit NONE = new CallerLimit("", List.of(), null, false);
 
-    public CallerLimit(List<PoolGate> gates) {
-        gates.forEach(gate -> callers.put(gate, new AtomicInteger()));
-    }
+    private static final String REMEDY = "Call outside the transaction, and with JPA set spring.jpa.open-in-view=false";
 
-    /**
-     * Makes a call that waits for a receiver. A sent message cannot be taken back, so this assumes that the receiver needs a connection. One
-     * caller is always admitted.
-     *
-     * @throws WorkersUnavailableException if this thread holds the last connection that receivers could get
-     */
-    public <R> R admit(Supplier<R> call) {
-        return whileCounted((gate, count) -> count > 1, call);
-    }
+    private final String kind;
+    private final List<PoolGate> gates;
+    private final @Nullable DataSource borrowedPool;
+    private final boolean awaitsStore;
 
     /**
-     * Pauses between two tries to change a busy worker. Nothing has changed yet, so the caller is refused only once it blocks a turn.
+     * Creates the limit of a kind.
      *
-     * @throws WorkersUnavailableException if this thread holds the last connection that a waiting turn could get
+     * @param borrowedPool the bean from which the store borrows its connections; null if there is none
+     * @param awaitsStore whether no call of this kind succeeds while the store is away
      */
-    public void pause(long millis) {
-        var unused = whileCounted((gate, count) -> gate.hasWaitingTurn(), () -> {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
-            return true;
-        });
+    public CallerLimit(String kind, List<PoolGate> gates, @Nullable DataSource borrowedPool, boolean awaitsStore) {
+        this.kind = kind;
+        this.gates = gates;
+        this.borrowedPool = borrowedPool;
+        this.awaitsStore = awaitsStore;
     }
 
-    private <R> R whileCounted(BiPredicate<PoolGate, Integer> needsSpareConnection, Supplier<R> wait) {
-        List<AtomicInteger> counted = new ArrayList<>();
-        try {
-            callers.forEach((gate, counter) -> {
-                if (gate.pool.isBoundToThisThread()) {
-                    counted.add(counter);
-                    int count = counter.incrementAndGet();
-                    if (holdAllConnections(count, gate.pool) && needsSpareConnection.test(gate, count)) {
+    /** Counts this thread as a caller of each pool of which it holds a connection, until the result is closed. */
+    public Wait begin() {
+        Wait wait = new Wait(
+                gates.stream().filter(gate -> gate.pool.isHeldByThisThread()).toList());
+        wait.held.forEach(gate -> gate.callers.add(wait));
+        return wait;
+    }
+
+    /** The wait of one thread for a worker. */
+    public final class Wait implements AutoCloseable {
+        private final List<PoolGate> held;
+
+        private Wait(List<PoolGate> held) {
+            this.held = held;
+        }
+
+        String kind() {
+            return kind;
+        }
+
+        /**
+         * Admits a message whose reply this thread will wait for. May block for a second.
+         *
+         * @param hasKey whether the store must look up an idempotency key
+         * @throws WorkersUnavailableException if the message would cause a deadlock
+         */
+        public void admitMessage(boolean hasKey) {
+            for (PoolGate gate : held) {
+                boolean needsConnection =
+                        (hasKey || awaitsStore) && gate.pool.keys().contains(borrowedPool);
+                try {
+                    if (!(needsConnection ? gate.callers.awaitSpareConnection(this) : gate.callers.maySend(this))) {
                         throw refusal(gate.pool);
                     }
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    throw new WorkersUnavailableException("Interrupted; the call is refused", e);
                 }
-            });
-            return wait.get();
-        } finally {
-            counted.forEach(AtomicInteger::decrementAndGet);
+            }
         }
-    }
 
-    /** An open entity manager or a lazy proxy may not have taken its connection, so the pool must be full too. */
-    private static boolean holdAllConnections(int callers, ApplicationPool pool) {
-        int size = pool.size().getAsInt();
-        return callers >= size && pool.active().getAsInt() >= size;
+        /**
+         * Admits another try to change a busy worker.
+         *
+         * @throws WorkersUnavailableException if this thread must give up to end a deadlock
+         */
+        public void admitRetry() {
+            for (PoolGate gate : held) {
+                if (!gate.callers.mayRetry(this)) {
+                    throw refusal(gate.pool);
+                }
+            }
+        }
+
+        /** Describes the deadlock and its remedy, if this thread must stop waiting for its reply. */
+        public Optional<String> findDeadlock() {
+            for (PoolGate gate : held) {
+                if (!gate.callers.mayAwaitReply(this)) {
+                    return Optional.of("callers %s. %s".formatted(holdAll(gate.pool), REMEDY));
+                }
+            }
+            return Optional.empty();
+        }
+
+        @Override
+        public void close() {
+            held.forEach(gate -> gate.callers.remove(this));
+        }
     }
 
     private static WorkersUnavailableException refusal(ApplicationPool pool) {
         return new WorkersUnavailableException(
-                "Callers hold all %d connections of the pool '%s', so the workers that they wait for would get none; the call is refused. Call outside the transaction, and with JPA set spring.jpa.open-in-view=false"
-                        .formatted(pool.size().getAsInt(), pool.bean()),
-                null);
+                "Callers %s; the call is refused. %s".formatted(holdAll(pool), REMEDY), null);
+    }
+
+    private static String holdAll(ApplicationPool pool) {
+        return "hold all %d connections of the pool '%s', so the workers that they wait for get none"
+                .formatted(pool.size().getAsInt(), pool.bean());
     }
 }

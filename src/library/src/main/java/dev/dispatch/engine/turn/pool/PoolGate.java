@@ -43,13 +43,15 @@ public final class PoolGate {
         private final Lock head = new ReentrantLock(true);
 
         private final AtomicInteger waiting = new AtomicInteger();
+        private final String kind;
         private final Set<Thread> turns;
         private long firstEnteredAt;
         private boolean isWarm;
         private int inside;
         private long foundSlowAt;
 
-        private Lane(Set<Thread> turns) {
+        private Lane(String kind, Set<Thread> turns) {
+            this.kind = kind;
             this.turns = turns;
         }
 
@@ -93,6 +95,7 @@ public final class PoolGate {
     }
 
     final ApplicationPool pool;
+    final PoolCallers callers;
     private final InstantSource clock;
     private final List<Lane> lanes = new CopyOnWriteArrayList<>();
 
@@ -103,25 +106,28 @@ public final class PoolGate {
     private int expectedUse;
 
     // The turn that has entered last
-    private Lane lastLane = new Lane(Set.of());
+    private Lane lastLane = new Lane("", Set.of());
     private long lastEnteredAt;
     private boolean lastCountsAsQuick;
 
     public PoolGate(ApplicationPool pool, InstantSource clock) {
         this.pool = pool;
         this.clock = clock;
+        this.callers = new PoolCallers(pool, this::hasWaitingTurn, clock);
     }
 
     /** {@code turns} is a view of the threads that run turns of the kind. */
-    Lane newLane(Set<Thread> turns) {
-        Lane lane = new Lane(turns);
+    Lane newLane(String kind, Set<Thread> turns) {
+        Lane lane = new Lane(kind, turns);
         lanes.add(lane);
         return lane;
     }
 
-    /** Whether a turn waits for a connection, here or inside the pool. */
-    boolean hasWaitingTurn() {
-        return lanes.stream().anyMatch(lane -> lane.waiting() > 0 || pool.countQueued(lane.turns) > 0);
+    /** Whether a turn of this kind waits for a connection, here or inside the pool. */
+    private boolean hasWaitingTurn(String kind) {
+        return lanes.stream()
+                .filter(lane -> lane.kind.equals(kind))
+                .anyMatch(lane -> lane.waiting() > 0 || pool.countQueued(lane.turns) > 0);
     }
 
     /** Admits one turn if the rules allow it, and returns whether they do. */

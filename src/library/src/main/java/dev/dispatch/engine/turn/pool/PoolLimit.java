@@ -41,8 +41,8 @@ public final class PoolLimit {
     private double delayedShare;
 
     /** {@code maximum} is the {@code limit} in the settings of the kind. */
-    public PoolLimit(List<PoolGate> gates, int maximum, InstantSource clock) {
-        this.lanes = gates.stream().map(gate -> gate.newLane(running)).toList();
+    public PoolLimit(String kind, List<PoolGate> gates, int maximum, InstantSource clock) {
+        this.lanes = gates.stream().map(gate -> gate.newLane(kind, running)).toList();
         this.maximum = maximum;
         this.clock = clock;
         this.backoff = new PoolBackoff(maximum);

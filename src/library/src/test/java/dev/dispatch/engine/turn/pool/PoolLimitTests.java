@@ -1,10 +1,10 @@
 package dev.dispatch.engine.turn.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
 import java.time.Duration;
@@ -31,6 +31,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -68,7 +69,7 @@ class PoolLimitTests {
                     .map(each -> new PoolGate(countingOnce(each), clock))
                     .toList();
         }
-        return new PoolLimit(gates, 256, clock);
+        return new PoolLimit("sites", gates, 256, clock);
     }
 
     /**
@@ -152,13 +153,7 @@ class PoolLimitTests {
     void burstLeavesTheApplicationAFifthOfItsPool(String way) {
         application.registerBean("proxy", DataSource.class, () -> new LazyConnectionDataSourceProxy(pool));
         if (way.startsWith("JPA")) {
-            application.registerBean("jpa", LocalContainerEntityManagerFactoryBean.class, () -> {
-                LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
-                factory.setDataSource(pool);
-                factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-                factory.setManagedTypes(PersistenceManagedTypes.of());
-                return factory;
-            });
+            registerJpa();
         }
 
         begin(kind(), 30, () -> switch (way) {
@@ -278,7 +273,7 @@ class PoolLimitTests {
         AtomicInteger active = new AtomicInteger();
         AtomicInteger waiting = new AtomicInteger();
         PoolGate gate = new PoolGate(new ApplicationPool("", List.of(), () -> 10, active::get, waiting::get), clock);
-        PoolGate.Lane lane = gate.newLane(Set.of());
+        PoolGate.Lane lane = gate.newLane("sites", Set.of());
         while (gate.tryEnter(lane)) {
             waiting.set(active.incrementAndGet() == 3 ? 1 : 0);
         }
@@ -293,8 +288,8 @@ class PoolLimitTests {
     void slowKindLeavesAConnectionToKindsWithBriefQueries() {
         AtomicInteger active = new AtomicInteger();
         PoolGate gate = new PoolGate(new ApplicationPool("", List.of(), () -> 10, active::get, () -> 0), clock);
-        PoolGate.Lane slow = gate.newLane(Set.of());
-        PoolGate.Lane brief = gate.newLane(Set.of());
+        PoolGate.Lane slow = gate.newLane("slow", Set.of());
+        PoolGate.Lane brief = gate.newLane("brief", Set.of());
         while (gate.tryEnter(slow)) {
             active.incrementAndGet();
         }
@@ -391,19 +386,35 @@ class PoolLimitTests {
         assertThat(limitAfter(kind, 10_000)).isEqualTo(60);
     }
 
-    @Test
-    void callerWithTheLastConnectionMayPauseUntilATurnNeedsIt() {
-        pool.setMaximumPoolSize(1);
-        PoolLimit kind = kind();
-        CallerLimit callers = new CallerLimit(gates);
-        begin(kind, 1, end::join);
-
-        new TransactionTemplate(new JdbcTransactionManager(pool)).executeWithoutResult(status -> {
-            callers.pause(1);
-            begin(kind, 1, () -> slowQuery(pool));
-            await().until(() -> threads.stream().anyMatch(PoolLimitTests::isQueued));
-            assertThatThrownBy(() -> callers.pause(1)).hasMessageContaining("Call outside the transaction");
+    private void registerJpa() {
+        application.registerBean("jpa", LocalContainerEntityManagerFactoryBean.class, () -> {
+            LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
+            factory.setDataSource(pool);
+            factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+            factory.setManagedTypes(PersistenceManagedTypes.of());
+            return factory;
         });
+    }
+
+    @Test
+    void openEntityManagerHoldsAConnectionFromItsFirstQuery() {
+        registerJpa();
+        application.refresh();
+        List<ApplicationPool> pools = ApplicationPool.findAll(application.getBeanFactory());
+        EntityManagerFactory factory = application.getBean(EntityManagerFactory.class);
+        try (EntityManager entities = factory.createEntityManager()) {
+            TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(entities));
+            assertThat(pools).noneMatch(ApplicationPool::isHeldByThisThread);
+
+            entities.createNativeQuery("SELECT 1").getSingleResult();
+
+            assertThat(pools)
+                    .filteredOn(ApplicationPool::isHeldByThisThread)
+                    .extracting(ApplicationPool::bean)
+                    .containsExactly("dataSource");
+        } finally {
+            TransactionSynchronizationManager.unbindResource(factory);
+        }
     }
 
     @Test
@@ -422,7 +433,7 @@ class PoolLimitTests {
     @Test
     void limitInTheSettingsIsNeverExceeded() {
         kind();
-        PoolLimit kind = new PoolLimit(gates, 3, clock);
+        PoolLimit kind = new PoolLimit("sites", gates, 3, clock);
         begin(kind, 3, () -> slowQuery(pool));
         awaitActive(pool, 3);
         assertThat(limitAfter(kind, 20)).isEqualTo(3);
