@@ -48,7 +48,8 @@ public interface Workers<S> {
      * {@link #onCommit} or {@link #afterTurn} instead.
      *
      * <p>While the store is away, a message with an idempotency key waits in the mailbox. If its worker does not exist,
-     * this method throws a {@link WorkersUnavailableException} instead, because it cannot check the key.
+     * the message creates that worker only after the key is checked. If {@link Receiver#initial} returns null, this method
+     * throws a {@link WorkersUnavailableException} instead, because it cannot tell a repeat from an unknown name.
      *
      * @throws NoSuchElementException if there is no such worker, and {@link Receiver#initial} returns null
      * @throws MailboxFullException if the mailbox already has {@code max-messages} messages

@@ -81,8 +81,7 @@ record MessageSender<S>(
             try {
                 key = keys.check(message, 0);
             } catch (WorkersUnavailableException e) {
-                log.debug("A committed message for {} waits in its roster for the check of its key", message.name(), e);
-                key = KeyCheck.FAILED;
+                key = deferCheck(message, e);
             }
         }
         rosters.change(message.name(), new MessageCommand.Forward(message, initial, key, clock.millis()));
@@ -108,12 +107,21 @@ record MessageSender<S>(
         KeyCheck key =
                 KeyCheck.notFound(clock.millis() - kind.settings().keepEnded().toMillis());
         SendResult result = offer(message, null, key);
+        WorkersUnavailableException failedCheck = null;
         if (result == SendResult.NO_WORKER && message.key() != null) {
-            key = keys.check(message, key.keptSince());
+            try {
+                key = keys.check(message, key.keptSince());
+            } catch (WorkersUnavailableException e) {
+                failedCheck = e;
+                key = deferCheck(message, e);
+            }
             result = key.isStored() ? offer(message, null, key) : result;
         }
         if (result == SendResult.NO_WORKER) {
             NewWorker initial = encoder.initialWorker(message.name(), clock.millis());
+            if (initial == null && failedCheck != null) {
+                throw failedCheck; // only the store can tell a repeat from a message for an unknown name
+            }
             if (initial == null) {
                 throw new NoSuchElementException(
                         "There is no worker '%s' in %s; enlist it first, or let Receiver.initial return its state"
@@ -126,6 +134,12 @@ record MessageSender<S>(
             throw new MailboxFullException("The mailbox of '%s' is full; dispatch.workers.%s.max-messages allows %d"
                     .formatted(message.name(), kind.name(), kind.settings().maxMessages()));
         }
+    }
+
+    /** The roster keeps such a message, and creates its worker only when the store has answered. */
+    private static KeyCheck deferCheck(Message message, WorkersUnavailableException reason) {
+        log.debug("Cannot check the key of a message for {} now", message.name(), reason);
+        return KeyCheck.FAILED;
     }
 
     private SendResult offer(Message message, @Nullable NewWorker initial, KeyCheck key) {

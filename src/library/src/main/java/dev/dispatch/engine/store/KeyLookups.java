@@ -54,13 +54,11 @@ final class KeyLookups implements StoredKeys {
 
     @Override
     public boolean contains(String kind, String name, String key, long now) {
-        if (outage.get() != null) {
-            throw new StoreException(database.place + " is away", false);
-        }
         Lookup lookup = new Lookup(KeyTable.Id.of(kind, name, key));
         waiting.add(lookup);
         try {
-            return thread.call(() -> expiryOf(lookup)) > now;
+            // A sender may hold the connection that this lookup waits for
+            return thread.call(() -> expiryOf(lookup), () -> outage.get() != null) > now;
         } finally {
             waiting.remove(lookup);
         }

@@ -11,6 +11,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
@@ -20,6 +21,8 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 final class LookupThread {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private static final long POLL_MILLIS = 100;
 
     private final String place;
     private final ExecutorService executor;
@@ -37,6 +40,12 @@ final class LookupThread {
      * @throws StoreException if the database fails, or does not answer within 10 s
      */
     <T> T call(Callable<T> query) {
+        return call(query, () -> false);
+    }
+
+    /** Like {@link #call(Callable)}, but also gives up as soon as the store counts as away. */
+    <T> T call(Callable<T> query, BooleanSupplier isAway) {
+        requireNotAway(isAway);
         Future<T> answer;
         try {
             answer = executor.submit(query);
@@ -44,16 +53,31 @@ final class LookupThread {
             throw new StoreException("The application has stopped", false);
         }
         try {
-            return answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            return await(answer, isAway);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof StoreException failure ? failure : new IllegalStateException(e.getCause());
-        } catch (TimeoutException e) {
-            throw new StoreException("%s did not answer within %s s".formatted(place, TIMEOUT.toSeconds()), false);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException("Interrupted while waiting for the store", false);
         } finally {
             answer.cancel(false);
+        }
+    }
+
+    private <T> T await(Future<T> answer, BooleanSupplier isAway) throws ExecutionException, InterruptedException {
+        for (long waited = 0; waited < TIMEOUT.toMillis(); waited += POLL_MILLIS) {
+            try {
+                return answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                requireNotAway(isAway);
+            }
+        }
+        throw new StoreException("%s did not answer within %s s".formatted(place, TIMEOUT.toSeconds()), false);
+    }
+
+    private void requireNotAway(BooleanSupplier isAway) {
+        if (isAway.getAsBoolean()) {
+            throw new StoreException(place + " is away", false);
         }
     }
 

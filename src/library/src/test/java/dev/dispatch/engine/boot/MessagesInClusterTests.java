@@ -31,8 +31,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -120,6 +122,7 @@ class MessagesInClusterTests {
 
         @Override
         public @Nullable String initial(String name) {
+            initialized.add(name);
             return name.startsWith("?") ? null : "";
         }
     }
@@ -161,6 +164,7 @@ class MessagesInClusterTests {
             new OtelCurrentTraceContext(),
             event -> {});
 
+    private final Set<String> initialized = ConcurrentHashMap.newKeySet();
     private volatile boolean isAway;
 
     private final DataSource database =
@@ -286,13 +290,13 @@ class MessagesInClusterTests {
         assertThatThrownBy(() -> texts.call("?Order", PAYMENT)).isInstanceOf(NoSuchElementException.class);
 
         isAway = true;
-        assertThatThrownBy(() -> texts.send("Order", PAYMENT))
+        assertThatThrownBy(() -> texts.send("?Order", PAYMENT))
                 .isInstanceOf(WorkersUnavailableException.class)
                 .hasMessageContaining("Cannot check the idempotency key");
     }
 
     @Test
-    void committedMessagesForAbsentWorkersAwaitTheCheckOfTheirKeys() {
+    void messagesForAbsentWorkersAwaitTheCheckOfTheirKeys() {
         var first = start("first", STORE);
         Workers<String> texts = texts(first);
         for (String name : ORDERS) {
@@ -311,8 +315,14 @@ class MessagesInClusterTests {
         isAway = true;
         elsewhere.executeWithoutResult(status -> Stream.of("Order", "?Order", "New", "?New")
                 .forEach(name -> texts.onCommit().send(name, PAYMENT)));
+        texts.send("Order", PAYMENT);
+        texts.send("Sent", PAYMENT);
+        var call = CompletableFuture.supplyAsync(() -> texts.call("Called", PAYMENT), threads);
+        await().until(() -> call.isDone() || initialized.contains("Called"));
         isAway = false;
 
+        assertThat(call.join()).isEqualTo("paid ");
+        awaitState(texts, "Sent", "paid ");
         awaitState(texts, "New", "paid ");
         awaitRows("dispatch_messages WHERE name = '?New' AND status = 'DEAD'", 1);
         awaitRows("dispatch_messages", 1);

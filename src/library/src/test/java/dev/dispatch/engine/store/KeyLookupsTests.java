@@ -89,6 +89,17 @@ class KeyLookupsTests {
     }
 
     @Test
+    void waitingLookupEndsWhenAnOutageBegins() {
+        var lookup = CompletableFuture.supplyAsync(() -> contains(7), task -> new Thread(task).start());
+        await().until(() -> connections.get() == 1);
+
+        outage = "Calls are not durable";
+
+        assertThatThrownBy(lookup::join).hasMessageEndingWith("is away");
+        mayConnect.complete(true);
+    }
+
+    @Test
     void lookupInAKnownOutageDoesNotConnect() {
         outage = "Calls are not durable";
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends messages in all four ways, and pauses, updates and terminates their receivers meanwhile. */
 final class SimulatedSenders {
 
-    /** A key for an absent worker needs the store, so the message is refused during an outage. */
+    /** A key for an absent worker without an initial state needs the store, so the message is refused during an outage. */
     static final String UNCHECKED = "Cannot check the key";
 
     private static final int THREADS = 3;
@@ -149,8 +149,10 @@ final class SimulatedSenders {
             message.answer = Answer.REFUSED;
         } catch (WorkersUnavailableException e) {
             text = e.toString();
-            boolean isUnchecked =
-                    text.endsWith(UNCHECKED) && !world.hasRecovered && world.messages.hasFoundNoWorker(message);
+            boolean isUnchecked = text.endsWith(UNCHECKED)
+                    && message.target == Target.ENLISTED
+                    && !world.hasRecovered
+                    && world.messages.hasFoundNoWorker(message);
             message.answer = text.endsWith(Gate.REFUSED) || isUnchecked ? Answer.REFUSED : Answer.UNKNOWN;
             world.require(
                     Invariant.CALL_SUCCEEDS,

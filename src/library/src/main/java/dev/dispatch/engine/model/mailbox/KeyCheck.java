@@ -20,7 +20,7 @@ public record KeyCheck(Result result, byte @Nullable [] lastState, long keptSinc
         /** The store lacks the key, or need not be asked. */
         NOT_FOUND,
         STORED,
-        /** The store has not answered, and the sender cannot be refused. */
+        /** The store has not answered, so the message waits in its roster for the check. */
         FAILED
     }
 
