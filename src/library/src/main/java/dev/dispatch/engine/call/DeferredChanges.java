@@ -1,5 +1,6 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.OutboxRow.Operation;
@@ -47,7 +48,7 @@ abstract class DeferredChanges<S> implements OnCommit<S> {
         Message encoded = workers.encoder.newMessage(name, message, now, null);
         // The instance that applies the row may lack the bean, so the row carries the initial state
         NewWorker initial = workers.encoder.initialWorker(encoded.name(), now);
-        workers.rosters.reserve(encoded.heapBytes());
+        workers.rosters.reserve(HeapRegions.bytesOf(encoded));
         submit(row(Operation.SEND, name, initial, encoded), () -> workers.sender.forward(encoded, initial));
     }
 

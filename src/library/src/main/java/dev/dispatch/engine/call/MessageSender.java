@@ -1,9 +1,9 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.model.MessageHandler.SendResult;
 import dev.dispatch.engine.model.NewWorker;
-import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
@@ -103,7 +103,7 @@ record MessageSender<S>(
     /** Most workers exist, so the stored key and the initial state are fetched only when the roster has no worker. */
     private void deliver(Message message) {
         WorkerKind<S> kind = encoder.kind();
-        rosters.reserve(message.heapBytes());
+        rosters.reserve(HeapRegions.bytesOf(message));
         KeyCheck key =
                 KeyCheck.notFound(clock.millis() - kind.settings().keepEnded().toMillis());
         SendResult result = offer(message, null, key);
@@ -127,7 +127,7 @@ record MessageSender<S>(
                         "There is no worker '%s' in %s; enlist it first, or let Receiver.initial return its state"
                                 .formatted(message.name(), kind.name()));
             }
-            rosters.reserve(WorkerRoster.heapBytes(initial.name(), initial.state()));
+            rosters.reserve(HeapRegions.bytesOf(initial));
             result = offer(message, initial, key);
         }
         if (result == SendResult.FULL) {

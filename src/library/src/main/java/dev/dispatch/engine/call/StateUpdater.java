@@ -1,5 +1,6 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerEntry.Deadline;
@@ -117,7 +118,7 @@ final class StateUpdater<S> {
     }
 
     private WorkerRoster.UpdateResult replace(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
-        rosters.reserve(Math.max(0, json.length - WorkerEntry.of(worker).state().length));
+        rosters.reserve(HeapRegions.growth(WorkerEntry.of(worker).state(), json));
         WorkerCommand.UpdateWorker update = commands.forState(worker, before, state, json);
         return WorkerRoster.UpdateResult.values()[rosters.change(worker.name(), update)];
     }

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.NewWorkers;
-import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.roster.WorkerSelection;
@@ -54,7 +54,7 @@ final class WorkerEnlister<S> {
         for (int index = 0; index < entries.size(); index++) {
             NewWorker worker = encode.apply(index);
             names.add(worker.name());
-            bytes += bytes(worker);
+            bytes += HeapRegions.bytesOf(worker);
             if (bytes <= CHUNK_BYTES) {
                 firstChunk.add(worker);
             }
@@ -70,7 +70,7 @@ final class WorkerEnlister<S> {
             for (int index = 0; index < entries.size(); index++) {
                 NewWorker worker = index < firstChunk.size() ? firstChunk.get(index) : encode.apply(index);
                 chunk.add(worker);
-                chunkBytes += bytes(worker);
+                chunkBytes += HeapRegions.bytesOf(worker);
                 if (chunkBytes >= CHUNK_BYTES || index == entries.size() - 1) {
                     enlisted += send(chunk);
                     long released = Math.min(held, chunkBytes);
@@ -86,12 +86,8 @@ final class WorkerEnlister<S> {
         return enlisted;
     }
 
-    private static long bytes(NewWorker worker) {
-        return WorkerRoster.heapBytes(worker.name(), worker.state());
-    }
-
     void reserve(NewWorker worker) {
-        reserve(List.of(worker.name()), bytes(worker));
+        reserve(List.of(worker.name()), HeapRegions.bytesOf(worker));
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.console.MailQueries.Latest;
 import dev.dispatch.engine.console.MailQueries.Recipient;
 import dev.dispatch.engine.console.MailQueries.Recipients;
@@ -8,7 +9,6 @@ import dev.dispatch.engine.console.MailQueries.SortKey;
 import dev.dispatch.engine.model.MailOperations;
 import dev.dispatch.engine.model.MessageSelection;
 import dev.dispatch.engine.model.NewWorker;
-import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.grid.registry.RosterAccess;
@@ -129,16 +129,19 @@ record MailClient(RosterAccess rosters, Function<List<UUID>, Map<UUID, byte[]>> 
                 .toList();
         rosters.reserve(Math.max(
                 0,
-                messages.stream().mapToLong(each -> each.body().length).sum()
+                messages.stream()
+                                .mapToLong(each -> HeapRegions.bytesOf(each.body()))
+                                .sum()
                         - letters.stream()
-                                .mapToLong(each -> each.message().body().length)
+                                .mapToLong(each ->
+                                        HeapRegions.bytesOf(each.message().body()))
                                 .sum()));
         List<NewWorker> created = rosters.query(Set.of(key), new MailQueries.FindRecipients(batch)).values().stream()
                 .flatMap(part -> part.all().stream())
                 .filter(each -> !each.hasWorker())
                 .flatMap(each -> initial.apply(each.name()).stream())
                 .toList();
-        created.forEach(worker -> rosters.reserve(WorkerRoster.heapBytes(worker.name(), worker.state())));
+        created.forEach(worker -> rosters.reserve(HeapRegions.bytesOf(worker)));
         return rosters.sum(Map.of(
                 key, new MailCommand.Retry(UUID.randomUUID(), messages, created, limit, System.currentTimeMillis())));
     }

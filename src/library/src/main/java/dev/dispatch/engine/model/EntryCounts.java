@@ -1,9 +1,12 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.grid.roster.LargeArrays;
 import org.jspecify.annotations.Nullable;
 
 /** Running totals over the entries of a roster, so that metrics and the heap budget need no scan. */
 final class EntryCounts {
+
+    final LargeArrays largeStates = new LargeArrays();
 
     private int failing;
     private int paused;
@@ -23,6 +26,7 @@ final class EntryCounts {
 
     private void change(int sign, int stateLength, @Nullable WorkerEntry entry) {
         contentBytes += (long) sign * stateLength;
+        largeStates.count(stateLength, sign);
         if (entry == null) {
             return;
         }

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -570,15 +571,17 @@ public final class MessageHandler {
         return expiry == Roster.NEVER ? expiry : expiry + CLEANUP_DELAY_MILLIS;
     }
 
-    long heapBytes() {
+    long heapBytes(IntToLongFunction padding) {
         Stream<? extends MailChange> pending = changes.hasStore()
                 ? changes.log().mail().changes().stream().map(UnsavedMail.Change::item)
                 : followUps.all();
         long pendingBytes = pending.mapToLong(change -> CHANGE_BYTES
-                        + (change instanceof FollowUp followUp ? followUp.row().heapBytes() : 0))
+                        + (change instanceof FollowUp followUp
+                                ? followUp.row().heapBytes() + followUp.row().padding(padding)
+                                : 0))
                 .sum();
-        return mailboxes.heapBytes()
-                + replies.heapBytes()
+        return mailboxes.heapBytes(padding)
+                + replies.heapBytes(padding)
                 + keys.heapBytes()
                 + applied.receipts.heapBytes()
                 + pendingBytes;

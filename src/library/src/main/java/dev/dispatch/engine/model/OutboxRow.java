@@ -3,6 +3,7 @@ package dev.dispatch.engine.model;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.Optional;
+import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,12 @@ public record OutboxRow(
     public long heapBytes() {
         return (message == null ? 0 : message.heapBytes())
                 + WorkerRoster.heapBytes(name, worker == null ? new byte[0] : worker.state());
+    }
+
+    /** Adds up the padding of the state and the body; see {@link WorkerRoster#bytes}. */
+    public long padding(IntToLongFunction ofArray) {
+        return (message == null ? 0 : ofArray.applyAsLong(message.body().length))
+                + (worker == null ? 0 : ofArray.applyAsLong(worker.state().length));
     }
 
     /** The methods of {@code OnCommit}. The names are stored. */

@@ -10,6 +10,7 @@ import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -111,6 +112,15 @@ final class RosterStatistics {
                 + (long) DETAIL_BYTES * (traces.size() + counts.withFailure())
                 + (long) History.LINE_BYTES * workers.earlierLines();
         return new WorkerRoster.Count(workers.size(), counts.failing(), counts.paused(), counts.gaveUp(), mail, bytes);
+    }
+
+    /** Adds up the padding of the states that {@link #count} includes. */
+    long padding(IntToLongFunction ofArray) {
+        return workers.counts().largeStates.sum(ofArray)
+                + recentlyEnded().stream()
+                        .mapToLong(ended ->
+                                ofArray.applyAsLong(WorkerEntry.of(ended).state().length))
+                        .sum();
     }
 
     static long heapBytes(String name, byte[] state) {

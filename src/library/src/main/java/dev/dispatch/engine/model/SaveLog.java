@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -271,8 +272,8 @@ public final class SaveLog {
         return unsaved.end(name);
     }
 
-    long bytesOfEnded() {
-        return unsaved.bytesOfEnded();
+    long bytesOfEnded(IntToLongFunction padding) {
+        return unsaved.bytesOfEnded(padding);
     }
 
     /** Bounds the size of the log during a long outage. {@code workers} is the number of living workers. */

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,11 +58,12 @@ final class UnsavedWorkers {
     }
 
     /** The heap for the workers that have ended, and that only this log still keeps. */
-    long bytesOfEnded() {
+    long bytesOfEnded(IntToLongFunction padding) {
         return Stream.concat(queued().stream(), rejected().stream())
                 .map(Change::ended)
                 .filter(Objects::nonNull)
-                .mapToLong(RosterStatistics::heapBytesOfEnded)
+                .mapToLong(ended -> RosterStatistics.heapBytesOfEnded(ended)
+                        + padding.applyAsLong(WorkerEntry.of(ended).state().length))
                 .sum();
     }
 

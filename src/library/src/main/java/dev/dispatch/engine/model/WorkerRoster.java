@@ -12,6 +12,7 @@ import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -268,15 +269,16 @@ public final class WorkerRoster extends Roster {
     // Statistics
 
     public Count count() {
-        return statistics.count(mailOperations().count(), bookkeepingBytes() + messages.heapBytes());
+        return statistics.count(mailOperations().count(), bookkeepingBytes() + messages.heapBytes(length -> 0));
     }
 
-    public RosterBytes bytes() {
-        long dead = workers.mailboxes.deadLetterBytes();
-        long ended = changes.hasStore() ? saveLog().bytesOfEnded() : 0;
+    /** Estimates the heap of this replica. {@code padding} gives the heap that an array of some length wastes. */
+    public RosterBytes bytes(IntToLongFunction padding) {
+        long dead = workers.mailboxes.deadLetterBytes(padding);
+        long ended = changes.hasStore() ? saveLog().bytesOfEnded(padding) : 0;
         return new RosterBytes(
-                statistics.count(MailCount.NONE, bookkeepingBytes() + ended).bytes(),
-                messages.heapBytes() - dead,
+                statistics.count(MailCount.NONE, bookkeepingBytes() + ended).bytes() + statistics.padding(padding),
+                messages.heapBytes(padding) - dead,
                 dead);
     }
 

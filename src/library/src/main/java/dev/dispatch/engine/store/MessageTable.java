@@ -32,7 +32,7 @@ final class MessageTable {
     /** The body of a dead letter whose row the store has lost, as in a restore. */
     private static final String LOST_BODY = "null";
 
-    private static final String BYTES = "CASE WHEN status = 'DEAD' THEN 0 ELSE octet_length(body) END";
+    static final String BYTES = "CASE WHEN status = 'DEAD' THEN 0 ELSE octet_length(body) END";
 
     static final String HEAP_BYTES =
             "%s + %s + octet_length(name) + coalesce(octet_length(failure), 0)".formatted(Message.FIXED_BYTES, BYTES);

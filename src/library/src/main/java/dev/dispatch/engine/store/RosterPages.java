@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.Dialect;
@@ -84,15 +85,15 @@ record RosterPages(String table, String key, Object beforeKeys) {
         }
     }
 
-    /** Adds up an expression for the size of a row. One statement for a large roster might time out in each try. */
-    long sum(Database database, RosterId roster, String bytes) {
+    /** Adds up the heap for the rows of a roster, with the padding of their arrays. One statement for a large roster might time out in each try. */
+    long sum(Database database, RosterId roster, String bytes, String arrayLength) {
         LongAdder sum = new LongAdder();
-        String columns = "kind, roster, %s, %s AS bytes".formatted(key, bytes);
+        String columns = "kind, roster, %s, %s AS bytes, %s AS array_bytes".formatted(key, bytes, arrayLength);
         this.<Long>read(
                 database,
                 Set.of(roster),
                 columns,
-                (row, index) -> row.getLong("bytes"),
+                (row, index) -> row.getLong("bytes") + HeapRegions.padding(row.getInt("array_bytes")),
                 (id, size) -> sum.add(size),
                 complete -> {});
         return sum.sum();

@@ -38,6 +38,8 @@ final class WorkerRowLoader {
     private static final String HEAP_BYTES = "CASE WHEN ended_at IS NULL THEN %s + octet_length(name) + %s ELSE 0 END"
             .formatted(WorkerRoster.heapBytes("", new byte[0]), BYTES);
 
+    private static final String LIVING_STATE_BYTES = "CASE WHEN ended_at IS NULL THEN " + BYTES + " ELSE 0 END";
+
     private final Database database;
 
     WorkerRowLoader(Database database) {
@@ -85,7 +87,7 @@ final class WorkerRowLoader {
     }
 
     long heapBytes(RosterId roster) {
-        return RosterPages.WORKERS.sum(database, roster, HEAP_BYTES)
-                + RosterPages.MESSAGES.sum(database, roster, MessageTable.HEAP_BYTES);
+        return RosterPages.WORKERS.sum(database, roster, HEAP_BYTES, LIVING_STATE_BYTES)
+                + RosterPages.MESSAGES.sum(database, roster, MessageTable.HEAP_BYTES, MessageTable.BYTES);
     }
 }

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.model.OutboxRow;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ final class TurnRequests {
                             .formatted(MAX_FOLLOW_UPS, MAX_FOLLOW_UP_BYTES >> 20));
         }
         followUps.add(row);
-        BYTES_IN_PROCESS.add(row.heapBytes());
+        BYTES_IN_PROCESS.add(HeapRegions.bytesOf(row));
         followUpBytes = bytes;
     }
 
@@ -54,7 +55,7 @@ final class TurnRequests {
 
     private void release(List<OutboxRow> rows) {
         if (!isClosed) {
-            rows.forEach(row -> BYTES_IN_PROCESS.add(-row.heapBytes()));
+            rows.forEach(row -> BYTES_IN_PROCESS.add(-HeapRegions.bytesOf(row)));
         }
     }
 

@@ -129,7 +129,7 @@ class RosterCountTests {
 
     private Count scan() {
         List<WorkerEntry> entries = List.of(roster.extras().entries());
-        long bytes = roster.bookkeepingBytes() + roster.messages().heapBytes();
+        long bytes = roster.bookkeepingBytes() + roster.messages().heapBytes(length -> 0);
         for (WorkerSnapshot worker : roster.living()) {
             bytes += heapBytes(worker) + (WorkerEntry.of(worker).failure() == null ? 0 : RosterStatistics.DETAIL_BYTES);
         }

@@ -144,7 +144,7 @@ public abstract class SimulatedTable implements FencedTable {
             WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
             rows.workersOf(id).forEach(roster::restore);
             rows.mail.messagesOf(id).forEach(roster.messages()::restore);
-            return roster.bytes().total();
+            return roster.bytes(length -> 0).total();
         });
     }
 }

@@ -37,7 +37,7 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullabl
     record MeasureHeap() implements SaveCommand<RosterBytes>, ReadOnly {
         @Override
         public RosterBytes run(WorkerRoster roster) {
-            return roster.bytes();
+            return roster.bytes(HeapRegions::padding);
         }
     }
 

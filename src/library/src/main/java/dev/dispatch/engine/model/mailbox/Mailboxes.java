@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model.mailbox;
 
+import dev.dispatch.grid.roster.LargeArrays;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.IntToLongFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,16 +31,18 @@ public final class Mailboxes {
     /** For each time of sending, the number of mailboxes whose first message has that time. */
     private final NavigableMap<Long, Integer> firstsBySentAt = new TreeMap<>();
 
+    private final LargeArrays largeWaitingBodies = new LargeArrays();
+    private final LargeArrays largeDeadBodies = new LargeArrays();
+
     private long lastPosition;
 
-    private long bytes;
+    private long waitingBytes;
     private long deadBytes;
 
     /** Adds a dead letter, or adds a message to the end of its mailbox. Its id must not be {@linkplain #contains present}. */
     public void add(Envelope envelope) {
         if (envelope.isDead()) {
             deadLetters.put(envelope.id(), envelope);
-            deadBytes += envelope.heapBytes();
             if (envelope.status() == Envelope.Status.UNCHECKED) {
                 unchecked.put(envelope.id(), envelope);
             }
@@ -51,7 +55,7 @@ public final class Mailboxes {
             waiting.add(envelope.id());
         }
         skipPositions(envelope.position());
-        bytes += envelope.heapBytes();
+        countBytes(envelope, 1);
     }
 
     /** Removes an envelope that is present. This takes constant time for a dead letter, and for the first message of a mailbox. */
@@ -59,7 +63,6 @@ public final class Mailboxes {
         if (envelope.isDead()) {
             deadLetters.remove(envelope.id());
             unchecked.remove(envelope.id());
-            deadBytes -= envelope.heapBytes();
         } else {
             Deque<Envelope> mailbox = Objects.requireNonNull(byName.get(envelope.name()));
             countFirst(mailbox.getFirst(), -1);
@@ -71,7 +74,17 @@ public final class Mailboxes {
             }
             waiting.remove(envelope.id());
         }
-        bytes -= envelope.heapBytes();
+        countBytes(envelope, -1);
+    }
+
+    private void countBytes(Envelope envelope, int change) {
+        if (envelope.isDead()) {
+            deadBytes += change * envelope.heapBytes();
+            largeDeadBodies.count(envelope.message().body().length, change);
+        } else {
+            waitingBytes += change * envelope.heapBytes();
+            largeWaitingBodies.count(envelope.message().body().length, change);
+        }
     }
 
     private void countFirst(Envelope first, int change) {
@@ -81,7 +94,8 @@ public final class Mailboxes {
     /** Replaces the first envelope of a mailbox by another one of the same message. */
     public void replaceFirst(Envelope envelope) {
         Deque<Envelope> mailbox = Objects.requireNonNull(byName.get(envelope.name()));
-        bytes += envelope.heapBytes() - mailbox.removeFirst().heapBytes();
+        countBytes(mailbox.removeFirst(), -1);
+        countBytes(envelope, 1);
         mailbox.addFirst(envelope);
     }
 
@@ -170,12 +184,12 @@ public final class Mailboxes {
         return waiting.size();
     }
 
-    public long heapBytes() {
-        return bytes;
+    public long heapBytes(IntToLongFunction padding) {
+        return waitingBytes + largeWaitingBodies.sum(padding) + deadLetterBytes(padding);
     }
 
     /** The part of {@link #heapBytes} that dead letters use. */
-    public long deadLetterBytes() {
-        return deadBytes;
+    public long deadLetterBytes(IntToLongFunction padding) {
+        return deadBytes + largeDeadBodies.sum(padding);
     }
 }

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.outbox;
 
+import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.WorkerEntry;
-import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.store.outbox.ApplyOutbox.Verdict;
 import dev.dispatch.grid.roster.OutboxReceipt;
@@ -42,10 +42,10 @@ final class RowChecker {
     private static long growth(PendingRow row, @Nullable WorkerSnapshot replaced) {
         byte[] state = row.worker().state();
         if (replaced != null) {
-            return Math.max(0, state.length - WorkerEntry.of(replaced).state().length);
+            return HeapRegions.growth(WorkerEntry.of(replaced).state(), state);
         }
-        return (state.length == 0 ? 0 : WorkerRoster.heapBytes(row.worker().name(), state))
-                + (row.message() == null ? 0 : row.message().heapBytes());
+        return (state.length == 0 ? 0 : HeapRegions.bytesOf(row.worker()))
+                + (row.message() == null ? 0 : HeapRegions.bytesOf(row.message()));
     }
 
     private boolean isReadable(PendingRow row) {

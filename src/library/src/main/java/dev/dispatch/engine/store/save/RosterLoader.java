@@ -1,6 +1,7 @@
 package dev.dispatch.engine.store.save;
 
 import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.RosterCommand;
@@ -73,7 +74,8 @@ final class RosterLoader {
         Map<RosterId, Long> bytes = new HashMap<>();
         try {
             table.fill(empty, loop.clock.millis(), filled -> {
-                unfinished.forEach((id, roster) -> bytes.put(id, roster.bytes().total()));
+                unfinished.forEach((id, roster) ->
+                        bytes.put(id, roster.bytes(HeapRegions::padding).total()));
                 if (bytes.values().stream().mapToLong(Long::longValue).sum() > maxBytes) {
                     planner.setTight(true);
                     throw new CancellationException();
