@@ -2,12 +2,15 @@ package dev.dispatch.engine.turn.recurring;
 
 import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Workers;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
@@ -15,11 +18,16 @@ import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.ReflectionUtils;
 
 /** Calls a {@link Recurring} method through the proxy of its bean, so that advice such as {@code @Transactional} applies. Thread-safe. */
 final class JobInvoker {
+    private static final String NO_SCHEDULED = "remove @Scheduled, which would also run the method at each instance";
+    private static final String NO_ASYNC =
+            "the method must return only when its work is done; use no @Async, and return no future or publisher";
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
     private final RecurringMethod job;
     private final BeanFactory beans;
 
@@ -27,23 +35,26 @@ final class JobInvoker {
     JobInvoker(RecurringMethod job, BeanFactory beans) {
         this.job = job;
         this.beans = beans;
-        checkMethodIn(job.type());
-    }
-
-    /** A subclass can override the method, or make it asynchronous by an annotation on the class. */
-    private void checkMethodIn(Class<?> type) {
-        Method method = AopUtils.getMostSpecificMethod(job.method(), type);
+        Method method = job.method();
         if (method.getParameterCount() > 0
                 && !List.of(method.getParameterTypes()).equals(List.of(Turn.class))) {
             throw job.refusal("the method must have no parameter, or one Turn, and cannot be a suspending function");
         }
-        if (AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)
-                || AnnotatedElementUtils.hasAnnotation(method, Schedules.class)) {
-            throw job.refusal("remove @Scheduled, which would also run the method at each instance");
+        if (AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)) {
+            throw job.refusal(NO_SCHEDULED);
         }
-        if (isAsynchronous(method, type)) {
-            throw job.refusal(
-                    "the method must return only when its work is done; use no @Async, and return no future or publisher");
+        if (isAsynchronous(method, method.getDeclaringClass())) {
+            throw job.refusal(NO_ASYNC);
+        }
+    }
+
+    /** Finds the same mistakes in a subclass, or in a repeated annotation. Released programs start with these, so they only get a warning. */
+    private void warnOfMistakesIn(Class<?> type) {
+        Method method = AopUtils.getMostSpecificMethod(job.method(), type);
+        boolean isScheduled = !AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class)
+                .isEmpty();
+        if (isScheduled || isAsynchronous(method, type)) {
+            log.warn("Runs of the job {} can overlap: {}", job, isScheduled ? NO_SCHEDULED : NO_ASYNC);
         }
     }
 
@@ -57,11 +68,15 @@ final class JobInvoker {
                         && ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null);
     }
 
-    /** Refuses the start if the actual class or the proxy of a singleton does not suit a job. Creates the bean if it is lazy. */
+    /** Refuses the start if the proxy of a singleton cannot pass the call on. Creates the bean if it is lazy. */
     void checkBean() {
+        Class<?> type = job.type();
         if (beans.isSingleton(job.bean())) {
-            var unused = invocableOn(beans.getBean(job.bean()));
+            Object bean = beans.getBean(job.bean());
+            var unused = invocableOn(bean);
+            type = AopProxyUtils.ultimateTargetClass(bean);
         }
+        warnOfMistakesIn(type);
     }
 
     /** Throws what the method throws. */
@@ -77,7 +92,6 @@ final class JobInvoker {
 
     private Method invocableOn(Object bean) {
         Class<?> actual = AopProxyUtils.ultimateTargetClass(bean);
-        checkMethodIn(actual);
         int modifiers = AopUtils.getMostSpecificMethod(job.method(), actual).getModifiers();
         boolean isStatic = Modifier.isStatic(modifiers);
         // Such a call would run on the proxy itself, whose fields are null

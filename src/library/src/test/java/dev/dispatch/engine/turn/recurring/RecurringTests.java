@@ -3,11 +3,13 @@ package dev.dispatch.engine.turn.recurring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.Refusals;
 import dev.dispatch.worker.AutoConfigureTestWorkers;
 import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Recurring;
+import dev.dispatch.worker.Status;
 import dev.dispatch.worker.TestWorkers;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
@@ -16,10 +18,14 @@ import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +33,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
@@ -47,6 +55,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** Jobs in a Spring test, with a manual clock. */
 class RecurringTests {
+    @RegisterExtension
+    final LoggedWarnings warnings = new LoggedWarnings(Workers.class);
+
     private final ApplicationContextRunner runner = new ApplicationContextRunner().withUserConfiguration(Kit.class);
 
     @AutoConfigureTestWorkers(start = "2027-01-01T00:00:00Z")
@@ -376,9 +387,6 @@ class RecurringTests {
                 arguments(WithParameter.class, "no parameter, or one Turn"),
                 arguments(AlsoScheduled.class, "remove @Scheduled"),
                 arguments(Asynchronous.class, "use no @Async"),
-                arguments(ScheduledTwice.class, "remove @Scheduled"),
-                arguments(AsynchronousSubclass.class, "use no @Async"),
-                arguments(HiddenAsynchronousSubclass.class, "use no @Async"),
                 arguments(HiddenFinalOverride.class, "neither private nor final"),
                 arguments(Overloaded.class, "also has the name 'overloaded.run'"),
                 arguments(FinalBehindProxy.class, "neither private nor final"),
@@ -391,6 +399,20 @@ class RecurringTests {
     @MethodSource
     void invalidBeanRefusesTheStart(Class<?> bean, String reason) {
         assertRefused(runner.withUserConfiguration(Transactions.class, bean), reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {ScheduledTwice.class, AsynchronousSubclass.class, HiddenAsynchronousSubclass.class})
+    @ExtendWith(OutputCaptureExtension.class)
+    void jobThatAReleaseHasAcceptedRunsWithAWarning(Class<?> bean, CapturedOutput output) {
+        runner.withUserConfiguration(Transactions.class, bean).run(context -> {
+            jobs(context).pass(Duration.ofMinutes(1));
+            assertThat(jobs(context).stream())
+                    .singleElement()
+                    .extracting(Status::nextTurn, InstanceOfAssertFactories.INSTANT)
+                    .isAfterOrEqualTo(Instant.parse("2027-01-01T01:00:00Z"));
+        });
+        assertThat(output).containsOnlyOnce("can overlap");
     }
 
     private static void assertRefused(ApplicationContextRunner application, String reason) {
