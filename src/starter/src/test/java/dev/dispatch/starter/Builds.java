@@ -18,6 +18,13 @@ import org.springframework.util.StringUtils;
 
 /** Builds earlier starters, and applications on a starter. */
 final class Builds {
+    /** The libraries of these tests, without Dispatch and Hazelcast. */
+    static final List<Path> TEST_LIBRARIES = Stream.of(
+                    System.getProperty("java.class.path").split(File.pathSeparator, -1))
+            .map(Path::of)
+            .filter(file -> file.getFileName().toString().matches("(?!dispatch-|hazelcast).*\\.jar"))
+            .toList();
+
     private Builds() {}
 
     /** The commits whose starters share a cluster with today's, from the oldest to the latest. */
@@ -44,10 +51,11 @@ final class Builds {
 
     /** An application's classes and the libraries of these tests, with a starter as the only jar of Dispatch. */
     static String classPath(Path classes, Path starter) {
-        Stream<Path> libraries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .map(Path::of)
-                .filter(file -> file.getFileName().toString().matches("(?!dispatch-|hazelcast).*\\.jar"));
-        return Stream.concat(Stream.of(classes, starter), libraries)
+        return classPath(classes, starter, TEST_LIBRARIES);
+    }
+
+    static String classPath(Path classes, Path starter, List<Path> libraries) {
+        return Stream.concat(Stream.of(classes, starter), libraries.stream())
                 .map(file -> file.toAbsolutePath().toString())
                 .collect(joining(File.pathSeparator));
     }

@@ -32,6 +32,7 @@ enum Host {
             boot("classic"),
             "io.micrometer:micrometer-core",
             "org.springframework:spring-jdbc"),
+    JPA(SpringBootVersion.getVersion(), boot("data-jpa"), "org.postgresql:postgresql"),
     BOOT_3("3.5.0");
 
     static final Path JAR = Path.of("src/starter/target/dispatch-spring-boot-starter-%s.jar".formatted(Maven.VERSION));
@@ -77,9 +78,21 @@ enum Host {
             }
         }
         writePom(folder, "<packaging>pom</packaging><modules>%s</modules>".formatted(modules));
+        writeClassPaths(maven, folder);
+    }
+
+    /** Resolves only the application's own jars, and returns them. */
+    List<Path> resolve(Path folder) throws IOException, InterruptedException {
+        Path project = folder.resolve(module(With.NOTHING));
+        writePom(project, pom(With.NOTHING));
+        writeClassPaths(Maven.withoutDispatch(folder.resolve("repository")), project);
+        return jars(folder, With.NOTHING);
+    }
+
+    private static void writeClassPaths(Maven maven, Path project) throws IOException, InterruptedException {
         String plugin =
                 "org.apache.maven.plugins:maven-dependency-plugin:" + System.getProperty("dependency-plugin.version");
-        maven.run(folder, plugin + ":build-classpath", "-Dmdep.outputFile=classpath");
+        maven.run(project, plugin + ":build-classpath", "-Dmdep.outputFile=classpath");
     }
 
     /** The jars, after {@link #resolveAll}. */

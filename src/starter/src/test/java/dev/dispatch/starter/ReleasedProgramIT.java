@@ -6,10 +6,12 @@ import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.ClassUtils;
 
 /** A program that was compiled against a released starter runs on today's, and continues with what it stored. */
 class ReleasedProgramIT {
@@ -17,10 +19,16 @@ class ReleasedProgramIT {
     static final String RELEASE = "732c7881";
 
     /** {@code lastLine} is what the program prints when its work is done. */
-    private record Release(String commit, String mainClass, String lastLine) {}
+    private record Release(String commit, String mainClass, String lastLine, List<Path> libraries) {
+        Path source() {
+            return SOURCES.resolve(commit).resolve(ClassUtils.getShortName(mainClass) + ".java");
+        }
+    }
 
-    private static final Release SHOP = new Release(RELEASE, "com.example.shop.Shop", "The shop is open");
-    private static final Release BANK = new Release("5596eab3", "com.example.bank.Bank", "The bank is open");
+    private static final Release SHOP =
+            new Release(RELEASE, "com.example.shop.Shop", "The shop is open", Builds.TEST_LIBRARIES);
+    private static final Release BANK =
+            new Release("5596eab3", "com.example.bank.Bank", "The bank is open", Builds.TEST_LIBRARIES);
     private static final Path SOURCES = Path.of("src/starter/src/test/resources/released");
     private static final int SIGTERM_STATUS = 143;
 
@@ -95,8 +103,61 @@ class ReleasedProgramIT {
                 .contains("Accounts [Ada=300, Bob=46, Cy=5, Dee=1]", nextInterest);
     }
 
+    @Test
+    void jpaProgramOf5596eab3AnswersAllConcurrentRequests(@TempDir Path project) throws Exception {
+        Release cinema = cinema(project);
+        compile(cinema, Host.JAR);
+
+        assertAllSold(run(cinema, Host.JAR, PostgresqlServer.shared().createDatabase()), 1);
+    }
+
+    @Test
+    @Nightly
+    void compiledJpaProgramOf5596eab3ContinuesAfterAFullStop(@TempDir Path project) throws Exception {
+        String database = PostgresqlServer.shared().createDatabase();
+        Release cinema = cinema(project);
+        Path released = Builds.starter(cinema.commit(), folder);
+        compile(cinema, released);
+
+        assertAllSold(run(cinema, released, database), 1);
+        assertAllSold(run(cinema, Host.JAR, database), 2);
+    }
+
+    /** Has its own libraries, because JPA among those of the tests would change the other programs. */
+    private static Release cinema(Path project) throws IOException, InterruptedException {
+        return new Release("5596eab3", "com.example.cinema.Cinema", "The cinema is open", Host.JPA.resolve(project));
+    }
+
+    /** A further start sells as much again, except that {@code put} replaces its sales, and {@code send} repeats its keys. */
+    private static void assertAllSold(String output, int starts) {
+        assertThat(output.lines().filter(line -> line.matches("(Answers to|Sold by|Receipts) .*")))
+                .as(
+                        "first errors: %s",
+                        output.lines()
+                                .filter(line -> line.contains("ERROR"))
+                                .limit(3)
+                                .toList())
+                .containsExactly(
+                        "Answers to call: {200=400}",
+                        "Answers to put: {200=80}",
+                        "Answers to update: {200=80}",
+                        "Answers to send: {200=80}",
+                        "Answers to commit: {200=80}",
+                        sold("call", 400 * starts),
+                        sold("put", 40),
+                        sold("update", 80 * starts),
+                        sold("send", 80),
+                        sold("commit", 80 * starts),
+                        "Receipts " + 160 * starts);
+    }
+
+    private static String sold(String way, int seats) {
+        return "Sold by %s: Sales[seats=%s, revenue=%s, day=2027-01-01]"
+                .formatted(way, seats, BigDecimal.valueOf(950L * seats, 2));
+    }
+
     private void compile(Release release, Path starter) throws IOException {
-        Builds.compile(SOURCES.resolve(release.commit()), Builds.classPath(folder, starter), folder);
+        Builds.compile(release.source(), Builds.classPath(folder, starter, release.libraries()), folder);
     }
 
     /** Lets the program do its work, stops it gracefully, and returns its output. */
@@ -112,7 +173,7 @@ class ReleasedProgramIT {
                 folder,
                 List.of(
                         "-cp",
-                        Builds.classPath(folder, starter),
+                        Builds.classPath(folder, starter, release.libraries()),
                         release.mainClass(),
                         "--server.address=127.0.0.1",
                         "--server.port=0",
