@@ -10,14 +10,16 @@ package dev.dispatch.worker;
  *   <li>An integer type cannot hold a fraction, or a number outside its range.
  *   <li>{@code float} and {@code double} cannot hold a number with more digits than they keep.
  *   <li>A primitive cannot hold null. To read null as 0 or false, add {@code @JsonSetter(nulls = Nulls.AS_EMPTY)}.
- *   <li>{@code LocalDate} and {@code LocalTime} cannot hold a date with a time.
+ *   <li>{@code LocalDate} cannot hold a time other than midnight, and {@code LocalTime} cannot hold a date.
  *   <li>{@code LocalDateTime} cannot hold a time with an offset or a zone.
- *   <li>{@code Instant} cannot hold an offset other than UTC.
+ *   <li>{@code Instant} cannot hold an offset other than UTC and that of the mapper's time zone.
+ *   <li>A time cannot hold a number that gives an absurd year, as milliseconds do if they are read as seconds.
  *   <li>{@code Date} cannot hold a fraction of a millisecond.
  *   <li>A {@code Set} cannot hold equal elements.
  * </ul>
  *
  * <p>To convert such values on purpose, give the field a converter or a deserializer with {@code @JsonDeserialize}.
+ * A state also gets the {@linkplain Worker defaults that the mapper declares}.
  */
 public final class UnreadableStateException extends IllegalStateException {
     private final String name;
