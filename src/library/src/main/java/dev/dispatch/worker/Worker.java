@@ -43,10 +43,28 @@ package dev.dispatch.worker;
  * <h2>Deploys</h2>
  *
  * <p>An instance preserves the fields that only another version knows, also with {@code ignoreUnknown}. If it changes
- * an element of a collection, it recognizes that element by a field whose value is unique in the collection. That key is
- * {@code id}, or else the first text or field such as {@code orderId}. Without a key, a changed element keeps such fields
- * only if its list keeps its size, or if nothing else in its set changes. A value that moves to another field or
- * collection loses them.
+ * a collection, these fields follow their element. It recognizes an element by the first of these signs:
+ *
+ * <ol>
+ *   <li>The same {@code id}. An element with another {@code id} inherits nothing.
+ *   <li>The element is unchanged.
+ *   <li>The same {@code sku}, or field such as {@code orderId}, if its values are unique in the collection.
+ *   <li>The same position, if a list keeps its size and no recognized element has moved.
+ *   <li>Otherwise the same unique text, if no other text disagrees, and the element has passed no recognized one.
+ *   <li>It is the only change of a set.
+ * </ol>
+ *
+ * <p>Any other element loses such fields, and the instance warns once. Without an {@code id}, a replaced element looks
+ * like a changed one, and inherits them. A value that moves to another field or collection loses them.
+ *
+ * <p>An unknown enum constant is read as the {@code @JsonEnumDefaultValue}, if the mapper or the field enables
+ * {@code READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE}. A primitive reads null as 0 or false, if the mapper disables
+ * {@code FAIL_ON_NULL_FOR_PRIMITIVES}. The stored value stays until the field changes, or {@link Workers#put} replaces
+ * the state. If several keys of a map are read as the default, the worker sees only the value of the last one.
+ *
+ * <p>If a number becomes an {@code Instant} or a {@code Duration}, Jackson reads it as seconds by default. An absurd year
+ * makes the state unreadable, but nothing shows the wrong unit of a {@code Duration}. So convert such a field with
+ * {@code @JsonDeserialize}.
  *
  * <p>The start is refused if the naming strategy of the mapper has changed. A custom strategy that only adds a prefix or
  * suffix is not detected, so add {@code @JsonAlias} with the old names before you deploy one.

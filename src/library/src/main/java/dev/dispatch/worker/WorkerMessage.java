@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
  * fields. So keep the name of a renamed class with {@code @JsonTypeName}, and name a removed field in {@code @JsonIgnoreProperties}.
  *
  * <p>A message does not store what only a getter computes. So a deploy can add or remove a method such as {@code isLarge()}.
+ * But if a builder or a deserializer needs the value of a getter, the message stores all its getters.
+ *
+ * <p>A message with an unknown enum constant waits even if the mapper has a default for it, because a message is handled
+ * only once. So name a removed constant in {@code @JsonAlias} on another constant.
  *
  * @see Receiver
  */

@@ -46,6 +46,13 @@ final class ComparedFields extends ValueSerializerModifier {
 
     private final Map<Class<?>, List<ComparedField>> classes = new ConcurrentHashMap<>();
 
+    private volatile boolean skipsFields;
+
+    /** Whether any class that was written so far has a field that is not compared. */
+    boolean skipsFields() {
+        return skipsFields;
+    }
+
     /**
      * Returns null if the class cannot be compared by its fields, because its module hides them, or because it has its own serializer
      * and {@code equals}.
@@ -107,6 +114,7 @@ final class ComparedFields extends ValueSerializerModifier {
                 continue;
             }
             if (!field.getAnnotated().trySetAccessible()) {
+                skipsFields = true;
                 return writers;
             }
             AnnotatedMember accessor = property == null ? null : property.getAccessor();
@@ -116,6 +124,11 @@ final class ComparedFields extends ValueSerializerModifier {
                     accessor,
                     normalize(config.getAnnotationIntrospector()
                             .findPropertyIgnoralByName(config, accessor == null ? field : accessor))));
+        }
+        List<Field> all = new ArrayList<>();
+        ReflectionUtils.doWithFields(bean.getBeanClass(), all::add, field -> !Modifier.isStatic(field.getModifiers()));
+        if (kept.stream().filter(field -> field.excludedInside().isEmpty()).count() < all.size()) {
+            skipsFields = true;
         }
         classes.put(bean.getBeanClass(), List.copyOf(kept));
         return writers;

@@ -2,9 +2,14 @@ package dev.dispatch.engine.model.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.springframework.util.ReflectionUtils;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
@@ -19,6 +24,40 @@ final class ComputedGetterFilter extends ValueSerializerModifier {
                 .addModule(new SimpleModule(ComputedGetterFilter.class.getName())
                         .setSerializerModifier(new ComputedGetterFilter()))
                 .build();
+    }
+
+    /**
+     * Whether a value arrives only if the getters are stored, for example because a builder takes it.
+     *
+     * @param rewrite reads a message, and writes it with all its getters. No bytes mean that this has failed
+     */
+    static boolean losesData(byte[] whole, byte[] filtered, UnaryOperator<byte[]> rewrite) {
+        if (whole.length == 0 || Arrays.equals(whole, filtered)) {
+            return false;
+        }
+        // In this order, so that a getter that reads the clock never looks like data
+        Map<String, Integer> withoutGetters = countValues(rewrite.apply(filtered));
+        Map<String, Integer> withGetters = countValues(rewrite.apply(whole));
+        return countValues(whole).entrySet().stream()
+                .anyMatch(sent -> Math.min(sent.getValue(), withGetters.getOrDefault(sent.getKey(), 0))
+                        > withoutGetters.getOrDefault(sent.getKey(), 0));
+    }
+
+    /** Counts each value with its path. The paths have no indexes, because a set may come back in another order. */
+    private static Map<String, Integer> countValues(byte[] json) {
+        Map<String, Integer> counts = new HashMap<>();
+        if (json.length > 0) {
+            countValues("", JsonTrees.parse(json), counts);
+        }
+        return counts;
+    }
+
+    private static void countValues(String path, JsonNode node, Map<String, Integer> counts) {
+        counts.merge(path + (node.isContainer() ? "#" + node.size() : "=" + JsonTrees.text(node)), 1, Integer::sum);
+        node.forEachEntry((name, value) -> countValues(path + "/" + name, value, counts));
+        if (node.isArray()) {
+            node.forEach(element -> countValues(path + "/", element, counts));
+        }
     }
 
     @Override

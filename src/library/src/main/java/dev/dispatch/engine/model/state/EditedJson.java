@@ -1,7 +1,9 @@
 package dev.dispatch.engine.model.state;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 import tools.jackson.core.JacksonException;
@@ -11,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A state that a person has edited in the console. It finds mistakes that a mapper would silently accept: a mistyped field, or a
+ * A state that a person has edited in the console. It finds mistakes that a mapper would silently accept: a mistyped field or constant, or a
  * number that gets rounded.
  */
 final class EditedJson {
@@ -49,15 +51,32 @@ final class EditedJson {
         } catch (JacksonException damaged) {
             former = STRICT.missingNode(); // the edit repairs it
         }
+        for (String value : report.readAsDefaults()) {
+            if (!mentions(former, value)) {
+                return "this version does not know the value %s".formatted(RoundTripDifference.shorten(value));
+            }
+        }
         return findLoss("", written, STRICT.readTree(kept), List.of(former), report);
+    }
+
+    private static boolean mentions(JsonNode tree, String value) {
+        return tree.isContainer()
+                ? tree.has(value) || tree.valueStream().anyMatch(inner -> mentions(inner, value))
+                : JsonTrees.text(tree).equals(value);
     }
 
     /** {@code former} has the values that this path had before: one for each element of the arrays on the way. */
     private static @Nullable String findLoss(
             String path, JsonNode given, JsonNode kept, List<JsonNode> former, ReadReport report) {
+        if (report.isReadAsDefault(given, kept)) {
+            return null; // the stored value stays
+        }
         if (given.isNumber() && kept.isNumber() && given.decimalValue().compareTo(kept.decimalValue()) != 0) {
             return "%s would become %s".formatted(path.isEmpty() ? "it" : path, kept);
         }
+        // Several keys of a map may be read as one default, and yet each keeps its value
+        Set<String> mergedKeys = new HashSet<>();
+        given.propertyNames().forEach(name -> mergedKeys.addAll(report.defaultsOf(name)));
         for (Map.Entry<String, JsonNode> field : given.properties()) {
             String name = field.getKey();
             String at = path.isEmpty() ? name : path + "." + name;
@@ -68,7 +87,7 @@ final class EditedJson {
             String loss = !kept.has(name) && report.isUnknown(name) && values.isEmpty()
                     ? "it has no field " + at
                     : findLoss(at, field.getValue(), kept.path(name), values, report);
-            if (loss != null) {
+            if (loss != null && !(mergedKeys.contains(name) && field.getValue().isNumber())) {
                 return loss;
             }
         }

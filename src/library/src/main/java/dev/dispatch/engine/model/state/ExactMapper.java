@@ -32,12 +32,25 @@ final class ExactMapper {
 
     private ExactMapper() {}
 
+    /**
+     * With {@code readsDefaults}, the application's features count that read an unknown constant or a null primitive as a
+     * default. That suits a state, which keeps the stored value. A message is handled only once, so it waits instead.
+     */
     static ObjectMapper from(
-            ObjectMapper application, JavaType state, ComparedFields fields, FieldNameInspector names) {
+            ObjectMapper application,
+            JavaType state,
+            ComparedFields fields,
+            FieldNameInspector names,
+            boolean readsDefaults) {
         MapperBuilder<?, ?> mapper = application.rebuild();
+        LossDetector losses = new LossDetector(
+                readsDefaults && !application.isEnabled(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES));
         // Before all modules, so that the deserializers of the application win
-        mapper.deserializerFactory(
-                mapper.deserializerFactory().withAdditionalDeserializers(LossDetector.optionalNumbers()));
+        mapper.deserializerFactory(mapper.deserializerFactory().withAdditionalDeserializers(losses.optionalNumbers()));
+        if (readsDefaults) {
+            mapper.deserializerFactory(
+                    mapper.deserializerFactory().withDeserializerModifier(new EnumDefaults(application)));
+        }
         // As the last module, because other modules may change settings, too
         mapper.addModule(new SimpleModule(ExactMapper.class.getName()) {
             @Override
@@ -46,9 +59,12 @@ final class ExactMapper {
                         .addSerializerModifier(new ExactDecimals(state))
                         .addSerializerModifier(new AliasWriter())
                         .addSerializerModifier(new ExactZones.Writing())
+                        .addDeserializerModifier(losses) // wraps the following ones
                         .addDeserializerModifier(new ExactZones.Reading())
-                        .addDeserializerModifier(new LossDetector())
                         .addDeserializerModifier(names);
+                if (!readsDefaults) {
+                    mapper.disable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
+                }
                 keepValues(mapper);
                 keepTimes(mapper);
                 reportUnknownFields(mapper);
@@ -78,8 +94,7 @@ final class ExactMapper {
         mapper.enable(JsonNodeFeature.READ_NULL_PROPERTIES, JsonNodeFeature.WRITE_NULL_PROPERTIES);
         mapper.disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
         // Else the next turn would overwrite a constant or subtype of another version
-        mapper.disable(
-                EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL, EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
+        mapper.disable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL);
         mapper.enable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE, DeserializationFeature.WRAP_EXCEPTIONS);
         // A field that only this version knows begins as null, 0 or false
         mapper.disable(

@@ -112,7 +112,7 @@ final class ExactZones {
         }
     }
 
-    private static final class Deserializer extends StdScalarDeserializer<Object> {
+    static final class Deserializer extends StdScalarDeserializer<Object> {
         private final ValueDeserializer<?> standard;
 
         Deserializer(ValueDeserializer<?> standard) {

@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -17,6 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.POJONode;
 import tools.jackson.databind.util.RawValue;
 
 /** Trees that keep the text of each number, and remember the class that each object or array was written from. */
@@ -50,11 +53,51 @@ final class JsonTrees {
         return Set.class.isAssignableFrom(types.getOrDefault(node, Object.class));
     }
 
+    boolean isMap(JsonNode node) {
+        return Map.class.isAssignableFrom(types.getOrDefault(node, Object.class));
+    }
+
+    /** The JSON of a value, but a string has no quotes. */
+    static String text(JsonNode node) {
+        if (node instanceof POJONode holder && holder.getPojo() instanceof RawValue raw) {
+            return raw.rawValue().toString();
+        }
+        return node.isString() ? node.stringValue() : node.isNull() ? "null" : node.toString();
+    }
+
+    /** A text that is equal for equal values, whatever the order of their maps and sets. */
+    String fingerprint(JsonNode node) {
+        if (node.isObject()) {
+            return node.propertyStream()
+                    .map(field -> field.getKey() + ":" + fingerprint(field.getValue()))
+                    .sorted()
+                    .collect(Collectors.joining(",", "{", "}"));
+        }
+        if (node.isArray()) {
+            Stream<String> elements = node.valueStream().map(this::fingerprint);
+            return (isSet(node) ? elements.sorted() : elements).collect(Collectors.joining(",", "[", "]"));
+        }
+        return node.isString() ? text(node).length() + "'" + text(node) : text(node);
+    }
+
+    JsonNode copy(JsonNode node) {
+        JsonNode copy = node;
+        if (node.isObject()) {
+            ObjectNode object = NODES.objectNode();
+            node.forEachEntry((name, value) -> object.set(name, copy(value)));
+            copy = object;
+        } else if (node.isArray()) {
+            copy = NODES.arrayNode().addAll(node.valueStream().map(this::copy).toList());
+        }
+        types.computeIfAbsent(copy, any -> types.get(node));
+        return copy;
+    }
+
     byte[] write(JsonNode tree) {
         return JsonMapper.shared().writeValueAsBytes(tree);
     }
 
-    JsonNode parse(byte[] json) {
+    static JsonNode parse(byte[] json) {
         try (JsonParser parser = JsonMapper.shared().createParser(json)) {
             parser.nextToken();
             return parse(parser);
@@ -76,6 +119,9 @@ final class JsonTrees {
                 array.add(parse(json));
             }
             return array;
+        }
+        if (json.hasToken(JsonToken.VALUE_NULL)) {
+            return NODES.nullNode();
         }
         return json.hasToken(JsonToken.VALUE_STRING)
                 ? NODES.stringNode(json.getString())

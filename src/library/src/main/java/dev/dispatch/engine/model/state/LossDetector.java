@@ -1,8 +1,7 @@
 package dev.dispatch.engine.model.state;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import java.math.BigInteger;
-import java.util.Calendar;
-import java.util.Date;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -10,7 +9,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 import tools.jackson.core.JsonParser;
@@ -30,10 +28,7 @@ import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.jdk.NumberDeserializers;
 import tools.jackson.databind.deser.jdk.PrimitiveArrayDeserializers;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
-import tools.jackson.databind.ext.javatime.deser.InstantDeserializer;
-import tools.jackson.databind.ext.javatime.deser.LocalDateDeserializer;
-import tools.jackson.databind.ext.javatime.deser.LocalDateTimeDeserializer;
-import tools.jackson.databind.ext.javatime.deser.LocalTimeDeserializer;
+import tools.jackson.databind.deser.std.StdConvertingDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalDoubleDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalIntDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalLongDeserializer;
@@ -46,8 +41,13 @@ import tools.jackson.databind.type.CollectionType;
  * that value is parsed. The application's own deserializers are not checked, so they can convert values on purpose.
  */
 final class LossDetector extends ValueDeserializerModifier {
-    private interface Rule {
+    interface Rule {
         boolean holds(Object value, String text);
+
+        /** What an error adds about a value that does not hold its text. */
+        default String explain(Object value, String text) {
+            return "";
+        }
     }
 
     private static final Set<Class<?>> NUMBERS = Set.of(
@@ -61,17 +61,15 @@ final class LossDetector extends ValueDeserializerModifier {
             AtomicInteger.class,
             AtomicLong.class);
 
-    private static final Map<Object, Rule> TIMES = Map.of(
-            LocalDateDeserializer.INSTANCE, (date, text) -> !text.contains("T"),
-            LocalTimeDeserializer.INSTANCE, (time, text) -> !text.contains("T"),
-            LocalDateTimeDeserializer.INSTANCE, (time, text) -> !text.endsWith("Z"),
-            InstantDeserializer.INSTANT,
-                    (time, text) -> text.endsWith("Z") || text.endsWith("+00:00") || !text.contains("T"));
+    /** Whether a primitive reads null as its default, instead of reporting a loss. */
+    private final boolean acceptsNull;
 
-    private static final Pattern FINER_THAN_MILLIS = Pattern.compile(":\\d\\d\\.\\d{3}0*[1-9]");
+    LossDetector(boolean acceptsNull) {
+        this.acceptsNull = acceptsNull;
+    }
 
     /** Returns the checked deserializers of the types for which Jackson asks no modifier. */
-    static SimpleDeserializers optionalNumbers() {
+    SimpleDeserializers optionalNumbers() {
         return new SimpleDeserializers(Map.of(
                 OptionalInt.class, new CheckedScalar(new OptionalIntDeserializer(), ExactNumbers::holds),
                 OptionalLong.class, new CheckedScalar(new OptionalLongDeserializer(), ExactNumbers::holds),
@@ -118,14 +116,14 @@ final class LossDetector extends ValueDeserializerModifier {
             public @Nullable Object deserializeKey(String text, DeserializationContext context) {
                 Object key = keys.deserializeKey(text, context);
                 if (key != null && !rule.holds(key, text)) {
-                    report(type.getRawClass(), text, context.getParser());
+                    report(type.getRawClass(), text, rule.explain(key, text), context.getParser());
                 }
                 return key;
             }
         };
     }
 
-    private static ValueDeserializer<?> checked(Class<?> type, ValueDeserializer<?> deserializer) {
+    private ValueDeserializer<?> checked(Class<?> type, ValueDeserializer<?> deserializer) {
         Rule rule = ruleFor(ClassUtils.resolvePrimitiveIfNecessary(type), deserializer);
         return rule == null ? deserializer : new CheckedScalar(deserializer, rule);
     }
@@ -135,41 +133,46 @@ final class LossDetector extends ValueDeserializerModifier {
             return null;
         }
         if (NUMBERS.contains(type)) {
-            return ExactNumbers::holds;
+            return (number, text) -> ExactNumbers.holds(number, text) || isWord(text);
         }
         if (type == Boolean.class) {
-            return (flag, text) -> text.equalsIgnoreCase(flag.toString()) || text.equals("0") || text.equals("1");
+            return (flag, text) ->
+                    text.equalsIgnoreCase(flag.toString()) || text.equals("0") || text.equals("1") || isWord(text);
         }
         if (type == Character.class) {
             return (character, text) -> text.equals(character.toString());
-        }
-        if (Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type)) {
-            return (date, text) -> !FINER_THAN_MILLIS.matcher(text).find();
         }
         if (deserializer instanceof BeanDeserializerBase beans
                 && beans.getValueInstantiator().canCreateFromDouble()) {
             return (wrapper, text) ->
                     !NumberInput.looksLikeValidNumber(text) || ExactNumbers.holds(Double.valueOf(text), text);
         }
-        return TIMES.get(deserializer);
+        return ExactTimes.of(type, deserializer);
     }
 
-    private static boolean isStandard(Object deserializer) {
-        return deserializer.getClass().getName().startsWith("tools.jackson.databind.");
+    /** Jackson makes no number or flag of a text such as "n/a", so a handler of the application has converted it. */
+    private static boolean isWord(String text) {
+        return !text.strip().equals("null") && !text.isBlank() && text.chars().noneMatch(Character::isDigit);
     }
 
-    private static void report(Class<?> type, String value, @Nullable JsonParser json) {
+    static boolean isStandard(Object deserializer) {
+        return deserializer instanceof ExactZones.Deserializer
+                || (deserializer.getClass().getName().startsWith("tools.jackson.databind.")
+                        && !(deserializer instanceof StdConvertingDeserializer));
+    }
+
+    private static void report(Class<?> type, String value, String explanation, @Nullable JsonParser json) {
         TokenStreamContext place = json == null ? null : json.streamReadContext();
         while (place != null && place.currentName() == null) {
             place = place.getParent();
         }
         ReadReport.current()
                 .addLoss(
-                        type.getSimpleName() + " cannot hold " + RoundTripDifference.shorten(value),
+                        type.getSimpleName() + " cannot hold " + RoundTripDifference.shorten(value) + explanation,
                         place == null ? "" : place.currentName() + ": ");
     }
 
-    private static final class CheckedScalar extends DelegatingDeserializer {
+    private final class CheckedScalar extends DelegatingDeserializer {
         private final Rule rule;
 
         /** Jackson itself refuses an integer that overflows these types, so the most common values need no text. */
@@ -187,14 +190,14 @@ final class LossDetector extends ValueDeserializerModifier {
             return new CheckedScalar(standard, rule);
         }
 
-        /** The rules for times know only ISO 8601. In a pattern, T and Z can be literals. */
         @Override
         public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
-            return TIMES.containsKey(_delegatee)
-                            && findFormatOverrides(context, property, handledType())
-                                    .hasPattern()
-                    ? _delegatee.createContextual(context, property)
-                    : super.createContextual(context, property);
+            if (rule instanceof ExactTimes times) {
+                JsonFormat.Value format = findFormatOverrides(context, property, handledType());
+                return new CheckedScalar(
+                        _delegatee.createContextual(context, property), times.forField(format, context.getTimeZone()));
+            }
+            return super.createContextual(context, property);
         }
 
         @Override
@@ -206,7 +209,7 @@ final class LossDetector extends ValueDeserializerModifier {
             String text = json.getString();
             Object value = _delegatee.deserialize(json, context);
             if (value != null && !rule.holds(value, text)) {
-                report(handledType(), text, json);
+                report(handledType(), text, rule.explain(value, text), json);
             }
             return value;
         }
@@ -214,10 +217,13 @@ final class LossDetector extends ValueDeserializerModifier {
         /** A missing field is no loss. For such a field, Jackson calls {@code getAbsentValue} instead. */
         @Override
         public @Nullable Object getNullValue(DeserializationContext context) {
-            if (handledType().isPrimitive()) {
-                report(handledType(), "null", context.getParser());
+            Object value = super.getNullValue(context);
+            if (handledType().isPrimitive() && acceptsNull) {
+                ReadReport.current().addDefault("null", String.valueOf(value));
+            } else if (handledType().isPrimitive()) {
+                report(handledType(), "null", "", context.getParser());
             }
-            return super.getNullValue(context);
+            return value;
         }
     }
 
@@ -242,7 +248,9 @@ final class LossDetector extends ValueDeserializerModifier {
                 public JsonToken nextToken() {
                     JsonToken token = json.nextToken();
                     if (token.isScalarValue()) {
-                        var unused = element.deserialize(json, context);
+                        var unused = token == JsonToken.VALUE_NULL
+                                ? element.getNullValue(context)
+                                : element.deserialize(json, context);
                     }
                     return token;
                 }
@@ -264,9 +272,13 @@ final class LossDetector extends ValueDeserializerModifier {
         @Override
         public Object deserialize(JsonParser json, DeserializationContext context) {
             TokenStreamContext array = json.hasToken(JsonToken.START_ARRAY) ? json.streamReadContext() : null;
+            ReadReport report = ReadReport.current();
+            int defaultsBefore = report.defaultCount();
             Object value = super.deserialize(json, context);
-            if (array != null && value instanceof Set<?> set && set.size() < array.getEntryCount()) {
-                report(Set.class, "equal elements", json);
+            // Elements that are equal only as defaults are written back one by one
+            int defaults = report.defaultCount() - defaultsBefore;
+            if (array != null && value instanceof Set<?> set && set.size() + defaults < array.getEntryCount()) {
+                report(Set.class, "equal elements", "", json);
             }
             return value;
         }

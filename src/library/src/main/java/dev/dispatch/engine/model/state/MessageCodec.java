@@ -28,7 +28,7 @@ public final class MessageCodec {
                     ? mapper.constructType(type)
                     : mapper.getTypeFactory().constructSpecializedType(root, type);
             names.put(type, name);
-            codecs.put(name, new StateCodec<>(mapper, resolved, "message"));
+            codecs.put(name, new StateCodec<>(mapper, resolved, true));
         });
     }
 

@@ -10,10 +10,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 
-/** The unknown fields, aliases, naming mismatches and lost values that one read of a state has found, at any depth. */
+/** The unknown fields, aliases, defaults, naming mismatches and lost values that one read of a state has found, at any depth. */
 final class ReadReport {
     /** An attribute of Jackson's context would cost a copy of the reader and of its configuration for each read. */
     private static final ThreadLocal<@Nullable ReadReport> CURRENT = new ThreadLocal<>();
@@ -21,6 +22,11 @@ final class ReadReport {
     // Most reads find nothing, and allocate no collection
     private Set<String> unknown = Set.of();
     private Map<String, Set<String>> namesByAlias = Map.of();
+
+    /** For the text of each stored value that was read as a default, the texts of those defaults. */
+    private Map<String, Set<String>> defaults = Map.of();
+
+    private int defaultCount;
 
     /** Each loss, with the field that first had it. */
     private Map<String, String> losses = Map.of();
@@ -67,6 +73,36 @@ final class ReadReport {
 
     Set<String> namesOf(String alias) {
         return namesByAlias.getOrDefault(alias, Set.of());
+    }
+
+    void addDefault(String stored, String written) {
+        defaults = defaults.isEmpty() ? new HashMap<>() : defaults;
+        defaults.computeIfAbsent(stored, key -> new HashSet<>()).add(written);
+        defaultCount += written.equals("null") ? 0 : 1;
+    }
+
+    boolean hasDefaults() {
+        return !defaults.isEmpty();
+    }
+
+    /** How many values were read as a default so far. Null does not count, because a collection may skip it. */
+    int defaultCount() {
+        return defaultCount;
+    }
+
+    Set<String> readAsDefaults() {
+        return defaults.keySet();
+    }
+
+    Set<String> defaultsOf(String stored) {
+        return defaults.getOrDefault(stored, Set.of());
+    }
+
+    boolean isReadAsDefault(JsonNode stored, JsonNode written) {
+        return hasDefaults()
+                && stored.isValueNode()
+                && written.isValueNode()
+                && defaultsOf(JsonTrees.text(stored)).contains(JsonTrees.text(written));
     }
 
     void addNamingMismatch(String reason) {

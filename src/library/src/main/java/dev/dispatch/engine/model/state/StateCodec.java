@@ -1,9 +1,14 @@
 package dev.dispatch.engine.model.state;
 
+import dev.dispatch.worker.Workers;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -13,6 +18,8 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.InvalidFormatException;
+import tools.jackson.databind.exc.ValueInstantiationException;
 
 /**
  * Writes the states of a kind as JSON. A state comes back equal, or writing it fails. A stored value is read exactly, or reading it fails.
@@ -20,6 +27,8 @@ import tools.jackson.databind.exc.InvalidDefinitionException;
  */
 public final class StateCodec<S> {
     private static final Pattern LINE_BREAK = Pattern.compile("\\s*\\R\\s*");
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     /** A state that was read, with what {@link #write(Object, Decoded)} must keep of its JSON. */
     public static final class Decoded<S> {
@@ -42,6 +51,8 @@ public final class StateCodec<S> {
     private final String noun;
 
     private final Class<?> type;
+    private final ComparedFields fields = new ComparedFields();
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
     private final RoundTripCheck comparison;
     private final ObjectWriter exactWriter;
     private final ObjectWriter applicationWriter;
@@ -53,22 +64,21 @@ public final class StateCodec<S> {
 
     /** Takes the names of fields, the serializers and the modules from the application's mapper. */
     public StateCodec(ObjectMapper mapper, JavaType type) {
-        this(mapper, type, "state");
+        this(mapper, type, false);
     }
 
-    StateCodec(ObjectMapper mapper, JavaType type, String noun) {
-        this.noun = noun;
-        ComparedFields fields = new ComparedFields();
-        ObjectMapper exact = ExactMapper.from(mapper, type, fields, new FieldNameInspector(false));
+    StateCodec(ObjectMapper mapper, JavaType type, boolean isMessage) {
+        this.noun = isMessage ? "message" : "state";
+        ObjectMapper exact = ExactMapper.from(mapper, type, fields, new FieldNameInspector(false), !isMessage);
         this.type = type.getRawClass();
         this.comparison = new RoundTripCheck(fields, exact);
         this.exactWriter = exact.writerFor(type);
         this.applicationWriter = mapper.writerFor(type).without(SerializationFeature.INDENT_OUTPUT);
-        this.filteringWriter = SingletonSupplier.of(
-                () -> ExactMapper.from(ComputedGetterFilter.addTo(mapper), type, fields, new FieldNameInspector(false))
-                        .writerFor(type));
+        this.filteringWriter = SingletonSupplier.of(() -> ExactMapper.from(
+                        ComputedGetterFilter.addTo(mapper), type, fields, new FieldNameInspector(false), !isMessage)
+                .writerFor(type));
         this.reader = exact.readerFor(type);
-        this.nameCheckingReader = ExactMapper.from(mapper, type, fields, new FieldNameInspector(true))
+        this.nameCheckingReader = ExactMapper.from(mapper, type, fields, new FieldNameInspector(true), !isMessage)
                 .readerFor(type);
     }
 
@@ -80,7 +90,8 @@ public final class StateCodec<S> {
             state = parse(reader, json, report);
         } catch (RuntimeException e) {
             String namingMismatch = namingMismatch(json);
-            throw new IllegalStateException(namingMismatch != null ? namingMismatch : cannotRead(reason(e)), e);
+            throw new IllegalStateException(
+                    namingMismatch != null ? namingMismatch : cannotRead(reason(e) + remedyForConstant(e)), e);
         }
         String namingMismatch = report.needsNameCheck() ? namingMismatch(json) : null;
         if (namingMismatch != null) {
@@ -169,15 +180,33 @@ public final class StateCodec<S> {
 
     /** Writes a new state, and carries over the unknown fields of the state {@code before}. */
     public byte[] write(S state, Decoded<S> before) {
-        return writeChecked(state, before.report.hasUnknown() ? before : null);
+        return writeChecked(state, before.report.hasUnknown() || before.report.hasDefaults() ? before : null);
     }
 
     /** Writes a message without what only its getters compute, unless it then would not come back as it is. */
     byte[] writeWithoutComputed(S message) {
+        byte[] filtered;
         try {
-            return writeChecked(filteringWriter.obtain(), message, null);
+            filtered = writeChecked(filteringWriter.obtain(), message, null);
         } catch (IllegalArgumentException refusal) {
             return write(message); // a deserializer of the application may need a computed field
+        }
+        // The check does not see an excluded field, whose value may travel through a getter
+        return fields.skipsFields() && needsGetters(message, filtered) ? write(message) : filtered;
+    }
+
+    private boolean needsGetters(S message, byte[] filtered) {
+        return ComputedGetterFilter.losesData(
+                withGetters(() -> message), filtered, json -> withGetters(() -> parse(reader, json, new ReadReport())));
+    }
+
+    /** Returns no bytes if a getter throws, which a getter may do as long as it is not stored. */
+    private byte[] withGetters(Supplier<S> message) {
+        try {
+            return JsonBuffers.write(exactWriter, message.get());
+        } catch (JacksonException e) {
+            log.debug("Cannot copy the message {} with its getters", type.getSimpleName(), e);
+            return new byte[0];
         }
     }
 
@@ -198,11 +227,7 @@ public final class StateCodec<S> {
     private byte[] writeChecked(ObjectWriter writer, S state, @Nullable Decoded<S> before) {
         byte[] json;
         try {
-            // The turn may have changed the former state in place, so that state is read again
-            json = before == null
-                    ? JsonBuffers.write(writer, state)
-                    : new UnknownFields(writer, before.report)
-                            .carryOver(before.json, parse(reader, before.json, new ReadReport()), state);
+            json = before == null ? JsonBuffers.write(writer, state) : carryOver(writer, state, before);
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
                     cannotKeep("it cannot be written: %s. Mend that field or getter, or mark it with @JsonIgnore"
@@ -217,6 +242,20 @@ public final class StateCodec<S> {
         }
         if (difference != null) {
             throw new IllegalArgumentException(cannotKeep(difference.describe()));
+        }
+        return json;
+    }
+
+    private byte[] carryOver(ObjectWriter writer, S state, Decoded<S> before) {
+        UnknownFields unknown = new UnknownFields(writer, before.report);
+        // The turn may have changed the former state in place, so that state is read again
+        byte[] json = unknown.carryOver(before.json, parse(reader, before.json, new ReadReport()), state);
+        if (unknown.lost() != null && !hasWarned.getAndSet(true)) {
+            log.warn(
+                    "Cannot tell whether an element in {} was changed or removed, so it loses '{}', which this version does not know."
+                            + " Give the elements a unique field 'id', or name a removed field in @JsonIgnoreProperties",
+                    type.getSimpleName(),
+                    unknown.lost());
         }
         return json;
     }
@@ -254,6 +293,15 @@ public final class StateCodec<S> {
             return reason(e) + ". " + RoundTripDifference.remedyFor(unreadable);
         }
         return reason(failure) + ". Use a value that Jackson can read, or mark the field with @JsonIgnore";
+    }
+
+    private static String remedyForConstant(RuntimeException failure) {
+        boolean isConstant = (failure instanceof InvalidFormatException format
+                        && format.getTargetType() != null
+                        && format.getTargetType().isEnum())
+                || (failure instanceof ValueInstantiationException creation
+                        && creation.getType().isEnumType());
+        return isConstant ? ". If the constant was renamed or removed, name it in @JsonAlias on another constant" : "";
     }
 
     private static String reason(RuntimeException failure) {

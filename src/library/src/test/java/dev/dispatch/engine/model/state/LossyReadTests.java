@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
-import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonValue;
@@ -32,10 +31,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonSerialize;
-import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
+import tools.jackson.databind.deser.std.StdConvertingDeserializer;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.util.StdConverter;
 
 /** Values that another version has written with another type. */
@@ -192,17 +194,23 @@ class LossyReadTests {
                 .isEqualTo(new Converted(12, 0));
     }
 
-    enum Plan {
-        @JsonEnumDefaultValue
-        FREE
-    }
-
     @Test
-    void unknownConstantIsNeverReadAsTheDefault() {
+    void converterOfAModuleAndProblemHandlerConvertOnPurpose() {
+        record Converted(Long euros, int count) {}
         JsonMapper mapper = JsonMapper.builder()
-                .enable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
+                .addModule(new SimpleModule()
+                        .addDeserializer(Long.class, new StdConvertingDeserializer<>(new Truncating())))
+                .addHandler(new DeserializationProblemHandler() {
+                    @Override
+                    public Object handleWeirdStringValue(
+                            DeserializationContext context, Class<?> type, String text, String error) {
+                        return -1;
+                    }
+                })
                 .build();
-        assertThatIllegalStateException()
-                .isThrownBy(() -> codec(mapper, Plan.class).read(json("'GOLD'")));
+        assertThat(codec(mapper, Converted.class)
+                        .read(json("{'euros':12.99,'count':'n/a'}"))
+                        .state())
+                .isEqualTo(new Converted(12L, -1));
     }
 }

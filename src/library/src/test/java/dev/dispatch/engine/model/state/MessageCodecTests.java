@@ -8,15 +8,21 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -164,6 +170,81 @@ class MessageCodecTests {
     @Test
     void computedFieldStaysIfTheMessageIsReadFromIt() {
         assertRoundTrip(MessageCodec.of(JsonMapper.shared(), Price.class), new Price(300), "Price");
+    }
+
+    @JsonDeserialize(builder = Extend.Builder.class)
+    static class Extend {
+        @JsonIgnore
+        final Duration period;
+
+        Extend(int days) {
+            period = Duration.ofDays(days);
+        }
+
+        public long getDays() {
+            return period.toDays();
+        }
+
+        static class Builder {
+            private int days;
+
+            Builder withDays(int days) {
+                this.days = days;
+                return this;
+            }
+
+            Extend build() {
+                return new Extend(days);
+            }
+        }
+    }
+
+    static class Snooze {
+        final transient @Nullable Duration period;
+
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        Snooze(Map<String, Integer> fields) {
+            period = fields.containsKey("days") ? Duration.ofDays(fields.get("days")) : null;
+        }
+
+        public long getDays() {
+            return Objects.requireNonNull(period).toDays();
+        }
+    }
+
+    private static <M> M sent(Class<M> type, M message) {
+        MessageCodec codec = MessageCodec.of(JsonMapper.shared(), type);
+        return type.cast(codec.read(codec.typeOf(message), codec.write(message)));
+    }
+
+    @Test
+    void getterOverAnExcludedFieldStaysIfTheMessageIsReadFromIt() {
+        assertThat(sent(Extend.class, new Extend(30)).period).hasDays(30);
+
+        record Nested(Set<Extend> all) {}
+        assertThat(sent(Nested.class, new Nested(Set.of(new Extend(0), new Extend(30))))
+                        .all())
+                .extracting(Extend::getDays)
+                .containsExactlyInAnyOrder(0L, 30L);
+
+        assertThat(sent(Snooze.class, new Snooze(Map.of("days", 30))).period).hasDays(30);
+    }
+
+    record Share(int parts, @JsonIgnore int total) {
+        public int getEach() {
+            return total / parts;
+        }
+
+        public UUID getNonce() {
+            return UUID.randomUUID();
+        }
+    }
+
+    @Test
+    void getterThatNothingReadsIsOmittedEvenIfItVariesOrThrows() {
+        MessageCodec codec = MessageCodec.of(JsonMapper.shared(), Share.class);
+        assertThat(text(codec.write(new Share(2, 8)))).isEqualTo("{'parts':2}");
+        assertThat(text(codec.write(new Share(0, 8)))).isEqualTo("{'parts':0}");
     }
 
     enum Room {

@@ -10,8 +10,11 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.dispatch.engine.model.state.StateCodec.Decoded;
+import dev.dispatch.testing.LoggedWarnings;
+import dev.dispatch.worker.Workers;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,13 +23,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonPOJOBuilder;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Which stored fields a turn carries over. */
 class UnknownFieldsTests {
+    @RegisterExtension
+    static final LoggedWarnings WARNINGS = new LoggedWarnings(Workers.class);
+
     record Site(@JsonAlias("polls") int checks) {}
 
     record Item(int id) {}
@@ -160,7 +171,7 @@ class UnknownFieldsTests {
                     items.add(new Item(7));
                     return new Bag(items);
                 }))
-                .contains("{'id':3,'x':3}", "{'id':2,'x':2}", "{'id':7,'x':1}");
+                .contains("{'id':3,'x':3}", "{'id':2,'x':2}", "{'id':7}");
     }
 
     record Task(int id, int tries) {}
@@ -199,7 +210,7 @@ class UnknownFieldsTests {
     }
 
     @Test
-    void elementWithoutAnIdIsKnownByItsFirstUniqueTextAndNeverByACount() {
+    void elementWithoutAnIdIsKnownByItsSkuAndNeverByACount() {
         record Line(int count, String unit, String sku) {}
         record Cart(List<Line> all) {}
         assertThat(turn(
@@ -229,6 +240,79 @@ class UnknownFieldsTests {
                         "{'all':[{'day':'Mon','number':1,'x':1},{'day':'Tue','number':2,'x':2}]}",
                         any -> new Plan(List.of(new Shift("Tue", 1), new Shift("Wed", 2)))))
                 .isEqualTo("{'all':[{'day':'Tue','number':1,'x':1},{'day':'Wed','number':2,'x':2}]}");
+    }
+
+    record Step(String status, int reminders) {}
+
+    record Steps(List<Step> all) {}
+
+    private static final String STEPS =
+            "{'all':[{'status':'ACTIVE','reminders':2,'approver':'ada'},{'status':'WAITING','reminders':0,'approver':'bob'}]}";
+
+    @Test
+    void stepsKeepTheirApproversWhenTheStatusPassesOn() {
+        assertThat(turn(Steps.class, STEPS, any -> new Steps(List.of(new Step("DONE", 0), new Step("ACTIVE", 0)))))
+                .contains("'DONE','reminders':0,'approver':'ada'", "'ACTIVE','reminders':0,'approver':'bob'");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void doubtfulElementLosesItsFieldsWithOneWarning(CapturedOutput output) {
+        StateCodec<Steps> codec = codec(Steps.class);
+        Decoded<Steps> before = codec.read(json(STEPS));
+        assertThat(text(codec.write(new Steps(List.of(new Step("WAITING", 0))), before)))
+                .contains("bob");
+        assertThat(output).as("after a plain removal").doesNotContain("an element in Steps");
+        for (int turn = 0; turn < 2; turn++) {
+            assertThat(text(codec.write(new Steps(List.of(new Step("DONE", 0))), before)))
+                    .doesNotContain("approver");
+        }
+        assertThat(output).containsOnlyOnce("loses 'approver'").contains("a unique field 'id'");
+    }
+
+    @Test
+    void elementWithAnotherIdInheritsNothing() {
+        assertThat(turn(Tasks.class, TASKS, any -> new Tasks(new Task(1, 0), new Task(4, 1), new Task(3, 2))))
+                .contains("{'id':4,'tries':1}");
+
+        @JsonTypeName("Line")
+        @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
+        record Line(@Nullable Integer id) {}
+        assertThat(turn(Line[].class, "[{'Line':{'id':2,'x':1}},{'Line':{'id':null,'x':2}}]", any ->
+                        new Line[] {new Line(3), new Line(4)}))
+                .as("but an element may get its id late")
+                .isEqualTo("[{'Line':{'id':3}},{'Line':{'id':4,'x':2}}]");
+    }
+
+    @Test
+    void textsThatDisagreeRecognizeNothing() {
+        record Duty(String day, String place) {}
+        assertThat(turn(Duty[].class, "[{'day':'Mon','place':'a','x':1},{'day':'Tue','place':'b','x':2}]", any ->
+                        new Duty[] {new Duty("Mon", "b")}))
+                .doesNotContain("'x'");
+    }
+
+    record Route(List<Integer> stops, double length, boolean isNew) {}
+
+    record Routes(List<Route> all) {
+        Routes {
+            all = all.stream()
+                    .filter(route -> route.length() > 0)
+                    .sorted(Comparator.comparing(route -> route.stops().get(0)))
+                    .toList();
+        }
+    }
+
+    @Test
+    void elementsWithoutAnIdSurviveAConstructorAndAChangedFormat() {
+        for (String dropped : List.of("", "{'stops':[1,2],'length':0,'x':3},")) {
+            assertThat(turn(
+                            Routes.class,
+                            "{'all':[%s{'stops':[2,1],'length':5.0,'x':2},{'stops':[1,2],'length':5.0,'x':1},{'stops':[0],'length':5,'x':0}]}"
+                                    .formatted(dropped),
+                            routes -> routes))
+                    .containsSubsequence("[0]", "'x':0", "[1,2]", "'x':1", "[2,1]", "'x':2");
+        }
     }
 
     record Sorted(List<Item> items) {

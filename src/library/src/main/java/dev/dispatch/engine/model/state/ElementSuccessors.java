@@ -1,0 +1,189 @@
+package dev.dispatch.engine.model.state;
+
+import static dev.dispatch.engine.model.state.ElementPairs.NONE;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Finds what has become of each element of a collection in the next state, in linear time. The surest signs come first:
+ *
+ * <ol>
+ *   <li>The same {@code id}. No later sign pairs different ids.
+ *   <li>The element is unchanged.
+ *   <li>The same key, which is a unique {@code sku} or field such as {@code orderId}.
+ *   <li>The same position, if a list keeps its size and no paired element has moved.
+ *   <li>Otherwise the same unique text. That is weak, because a status can pass from one element to another. Counts and
+ *       amounts do so even more often, and never show a move.
+ *   <li>The only change of a set.
+ * </ol>
+ */
+final class ElementSuccessors {
+    private static final Pattern KEY = Pattern.compile(".*Id|(?i:sku|.*[-_.]id)");
+
+    /** A field whose values are unique in both arrays, with the former and the next index of each value that stays. */
+    private record UniqueField(String name, boolean isText, Map<Integer, Integer> indexes) {
+        boolean isSku() {
+            return name.equalsIgnoreCase("sku");
+        }
+    }
+
+    private final JsonNode known;
+    private final JsonNode next;
+    private final boolean isSet;
+    private final ElementPairs pairs;
+
+    /** The ids of the next elements without a partner, with null for those that have none. */
+    private final Set<@Nullable String> unpairedIds = new HashSet<>();
+
+    ElementSuccessors(JsonNode known, JsonNode next, JsonTrees trees) {
+        this.known = known;
+        this.next = next;
+        this.isSet = trees.isSet(known);
+        this.pairs = new ElementPairs(known, next);
+        if (known.size() == next.size()) {
+            // Of several equal elements, each stays in its place
+            IntStream.of(pairs.unpairedLeft())
+                    .filter(index -> known.get(index).equals(next.get(index)))
+                    .forEach(index -> pairs.add(index, index));
+        }
+        pairs.addEqual(index -> trees.fingerprint(known.get(index)), index -> trees.fingerprint(next.get(index)));
+        if (pairs.unpairedLeft().length > 0 && pairs.unpairedRight().length > 0) {
+            pairChanged();
+        }
+        IntStream.of(pairs.unpairedRight()).forEach(index -> unpairedIds.add(ElementPairs.idOf(next.get(index))));
+    }
+
+    /** The next index of a former element, or {@link ElementPairs#NONE}. */
+    int of(int former) {
+        return pairs.partnerOf(former);
+    }
+
+    /** Whether an element without a successor may have been changed instead of removed. */
+    boolean isDoubtful(int former) {
+        String id = ElementPairs.idOf(known.get(former));
+        return id == null ? !unpairedIds.isEmpty() : unpairedIds.contains(id);
+    }
+
+    private void pairChanged() {
+        List<UniqueField> fields = uniqueFields();
+        UniqueField key = fields.stream()
+                .filter(field -> field.isSku()
+                        || (KEY.matcher(field.name()).matches()
+                                && !field.indexes().isEmpty()))
+                .min(Comparator.comparingInt(field -> field.isSku() ? 0 : staysInPlace(field) ? 1 : 2))
+                .orElse(null);
+        if (key != null) {
+            key.indexes().forEach(this::pair);
+        }
+        boolean keepsSize = known.size() == next.size();
+        if (keepsSize
+                && !isSet
+                && IntStream.range(0, known.size()).allMatch(index -> of(index) == NONE || of(index) == index)) {
+            IntStream.of(pairs.unpairedLeft()).forEach(index -> pair(index, index));
+            return;
+        }
+        pairByTexts(fields, key);
+        if (keepsSize && isSet && pairs.unpairedLeft().length == 1) {
+            pair(pairs.unpairedLeft()[0], pairs.unpairedRight()[0]);
+        }
+    }
+
+    private boolean staysInPlace(UniqueField field) {
+        return IntStream.range(0, known.size())
+                .allMatch(index -> field.indexes().getOrDefault(index, NONE) == index);
+    }
+
+    /** Texts count only if they agree with each other and with the key, and cross no pair in a list. */
+    private void pairByTexts(List<UniqueField> fields, @Nullable UniqueField key) {
+        Map<Integer, Integer> forward = new HashMap<>();
+        Map<Integer, Integer> backward = new HashMap<>();
+        for (UniqueField field : fields) {
+            // A set has no positions, but a number that stays in each place also shows that nothing has moved
+            if (field.isText() || (known.size() == next.size() && staysInPlace(field))) {
+                field.indexes().forEach((former, index) -> {
+                    forward.merge(former, index, ElementSuccessors::agreed);
+                    backward.merge(index, former, ElementSuccessors::agreed);
+                });
+            }
+        }
+        int[] lowestFrom = new int[known.size() + 1];
+        lowestFrom[known.size()] = next.size();
+        for (int former = known.size() - 1; former >= 0; former--) {
+            lowestFrom[former] = Math.min(lowestFrom[former + 1], of(former) == NONE ? next.size() : of(former));
+        }
+        int highest = NONE;
+        for (int former = 0; former < known.size(); former++) {
+            highest = Math.max(highest, of(former));
+            int index = forward.getOrDefault(former, NONE);
+            if (backward.getOrDefault(index, NONE) == former
+                    && (isSet || (highest < index && index < lowestFrom[former]))
+                    && !(key != null && has(known.get(former), key) && has(next.get(index), key))) {
+                pair(former, index);
+            }
+        }
+    }
+
+    private static int agreed(int index, int other) {
+        return index == other ? index : NONE;
+    }
+
+    private static boolean has(JsonNode element, UniqueField field) {
+        return ElementPairs.fieldsOf(element).hasNonNull(field.name());
+    }
+
+    private void pair(int former, int index) {
+        String formerId = ElementPairs.idOf(known.get(former));
+        String id = ElementPairs.idOf(next.get(index));
+        // An element may get its id late, but it does not give it up
+        if (formerId == null || formerId.equals(id)) {
+            pairs.add(former, index);
+        }
+    }
+
+    private List<UniqueField> uniqueFields() {
+        List<UniqueField> fields = new ArrayList<>();
+        Map<String, Map<String, Integer>> nextFields = indexesByUniqueValue(next);
+        indexesByUniqueValue(known).forEach((name, formers) -> {
+            Map<String, Integer> successors = nextFields.get(name);
+            if (successors != null) {
+                Map<Integer, Integer> indexes = new HashMap<>();
+                formers.forEach((value, former) -> indexes.computeIfAbsent(former, any -> successors.get(value)));
+                JsonNode example = ElementPairs.fieldsOf(known.get(Collections.min(formers.values())));
+                fields.add(new UniqueField(name, example.get(name).isString(), indexes));
+            }
+        });
+        return fields;
+    }
+
+    /** For each field in which no value repeats, the index of each value. Null is no value. */
+    private static Map<String, Map<String, Integer>> indexesByUniqueValue(JsonNode array) {
+        Map<String, Map<String, Integer>> fields = new LinkedHashMap<>();
+        Set<String> repeating = new HashSet<>();
+        for (int index = 0; index < array.size(); index++) {
+            for (Map.Entry<String, JsonNode> field :
+                    ElementPairs.fieldsOf(array.get(index)).properties()) {
+                if (field.getValue().isNull() || repeating.contains(field.getKey())) {
+                    continue;
+                }
+                Map<String, Integer> indexes = fields.computeIfAbsent(field.getKey(), any -> new HashMap<>());
+                if (indexes.put(JsonTrees.text(field.getValue()), index) != null) {
+                    repeating.add(field.getKey());
+                }
+            }
+        }
+        fields.keySet().removeAll(repeating);
+        return fields;
+    }
+}
