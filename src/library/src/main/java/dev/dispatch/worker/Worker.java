@@ -48,9 +48,9 @@ package dev.dispatch.worker;
  * <ol>
  *   <li>The same {@code id}. An element with another {@code id} inherits nothing.
  *   <li>The element is unchanged.
- *   <li>The same {@code sku}, or field such as {@code orderId}, if its values are unique in the collection.
+ *   <li>The same {@code sku}, {@code name}, or field such as {@code orderId}, if its values are unique in the collection.
  *   <li>The same position, if a list keeps its size and no recognized element has moved.
- *   <li>Otherwise the same unique text, if no other text disagrees, and the element has passed no recognized one.
+ *   <li>Otherwise the same unique text, if no other text disagrees.
  *   <li>It is the only change of a set.
  * </ol>
  *

@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
  * <ol>
  *   <li>The same {@code id}. No later sign pairs different ids.
  *   <li>The element is unchanged.
- *   <li>The same key, which is a unique {@code sku} or field such as {@code orderId}.
+ *   <li>The same key, which is a unique {@code sku}, {@code name} or field such as {@code orderId}.
  *   <li>The same position, if a list keeps its size and no paired element has moved.
  *   <li>Otherwise the same unique text. That is weak, because a status can pass from one element to another. Counts and
  *       amounts do so even more often, and never show a move.
@@ -30,7 +30,7 @@ import tools.jackson.databind.JsonNode;
  * </ol>
  */
 final class ElementSuccessors {
-    private static final Pattern KEY = Pattern.compile(".*Id|(?i:sku|.*[-_.]id)");
+    private static final Pattern KEY = Pattern.compile(".*Id|(?i:name|.*[-_.]id)");
 
     /** A field whose values are unique in both arrays, with the former and the next index of each value that stays. */
     private record UniqueField(String name, boolean isText, Map<Integer, Integer> indexes) {
@@ -79,7 +79,9 @@ final class ElementSuccessors {
     private void pairChanged() {
         List<UniqueField> fields = uniqueFields();
         UniqueField key = fields.stream()
+                // A text that stays in each place shows that a field such as assigneeId has passed to another element
                 .filter(field -> field.isSku()
+                        || (field.isText() && staysInPlace(field))
                         || (KEY.matcher(field.name()).matches()
                                 && !field.indexes().isEmpty()))
                 .min(Comparator.comparingInt(field -> field.isSku() ? 0 : staysInPlace(field) ? 1 : 2))
@@ -105,7 +107,7 @@ final class ElementSuccessors {
                 .allMatch(index -> field.indexes().getOrDefault(index, NONE) == index);
     }
 
-    /** Texts count only if they agree with each other and with the key, and cross no pair in a list. */
+    /** Texts count only if they agree with each other and with the key. */
     private void pairByTexts(List<UniqueField> fields, @Nullable UniqueField key) {
         Map<Integer, Integer> forward = new HashMap<>();
         Map<Integer, Integer> backward = new HashMap<>();
@@ -118,17 +120,9 @@ final class ElementSuccessors {
                 });
             }
         }
-        int[] lowestFrom = new int[known.size() + 1];
-        lowestFrom[known.size()] = next.size();
-        for (int former = known.size() - 1; former >= 0; former--) {
-            lowestFrom[former] = Math.min(lowestFrom[former + 1], of(former) == NONE ? next.size() : of(former));
-        }
-        int highest = NONE;
         for (int former = 0; former < known.size(); former++) {
-            highest = Math.max(highest, of(former));
             int index = forward.getOrDefault(former, NONE);
             if (backward.getOrDefault(index, NONE) == former
-                    && (isSet || (highest < index && index < lowestFrom[former]))
                     && !(key != null && has(known.get(former), key) && has(next.get(index), key))) {
                 pair(former, index);
             }

@@ -27,7 +27,7 @@ class GeneratedChangesTests {
 
     record WithSku(String status, int amount, String sku) {}
 
-    record WithName(String name, String status, int amount) {}
+    record WithTitle(String title, String status, int amount) {}
 
     record Anonymous(String status, int amount) {}
 
@@ -37,7 +37,7 @@ class GeneratedChangesTests {
             return switch (key) {
                 case "id" -> new WithId(status, amount, owner);
                 case "sku" -> new WithSku(status, amount, "s" + owner);
-                case "name" -> new WithName("n" + owner, status, amount);
+                case "text" -> new WithTitle("t" + owner, status, amount);
                 default -> new Anonymous(status, amount);
             };
         }
@@ -53,8 +53,8 @@ class GeneratedChangesTests {
             id,   java.util.Set,  0, 0
             sku,  java.util.List, 2, 0
             sku,  java.util.Set,  3, 0
-            name, java.util.List, 2, 3
-            name, java.util.Set,  3, 1
+            text, java.util.List, 2, 1
+            text, java.util.Set,  3, 1
             none, java.util.List, 2, 9
             none, java.util.Set,  3, 10
             """)

@@ -285,6 +285,30 @@ class UnknownFieldsTests {
     }
 
     @Test
+    void changedElementsThatSwapPlacesAreKnownByTheirNames() {
+        record Player(String name, int score) {}
+        assertThat(turn(Player[].class, "[{'name':'Ada','score':2,'x':1},{'name':'Bob','score':1,'x':2}]", any ->
+                        new Player[] {new Player("Bob", 4), new Player("Ada", 3)}))
+                .containsSubsequence("Bob", "'x':2", "Ada", "'x':1");
+    }
+
+    @Test
+    void elementsThatSwapAReferenceKeepTheirFields() {
+        record Shift(String day, int nurseId) {}
+        assertThat(turn(Shift[].class, "[{'day':'Mon','nurseId':7,'x':1},{'day':'Tue','nurseId':8,'x':2}]", any ->
+                        new Shift[] {new Shift("Mon", 8), new Shift("Tue", 7)}))
+                .containsSubsequence("Mon", "'x':1", "Tue", "'x':2");
+    }
+
+    @Test
+    void changedElementThatMovesToTheEndIsKnownByItsText() {
+        record Page(String url, int tries) {}
+        assertThat(turn(Page[].class, "[{'url':'a','tries':0,'x':1},{'url':'b','tries':0,'x':2}]", any ->
+                        new Page[] {new Page("b", 0), new Page("a", 1)}))
+                .containsSubsequence("'b'", "'x':2", "'a'", "'x':1");
+    }
+
+    @Test
     void textsThatDisagreeRecognizeNothing() {
         record Duty(String day, String place) {}
         assertThat(turn(Duty[].class, "[{'day':'Mon','place':'a','x':1},{'day':'Tue','place':'b','x':2}]", any ->
