@@ -275,7 +275,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: shop, kind: accounts}
             exp_annotations:
-              summary: 2 workers of accounts have used up their attempts; retry them in the console
+              summary: 2 workers of accounts are paused after too many failures or crashes; resume them in the console
       - alertname: WorkersGaveUp
         eval_time: 13m
       - alertname: MessagesWaiting

@@ -35,7 +35,7 @@ groups:
         expr: sum by (job, kind) (dispatch_workers_gave_up) > 0
         for: 1m
         annotations:
-          summary: "{{ $value }} workers of {{ $labels.kind }} have used up their attempts; retry them in the console"
+          summary: "{{ $value }} workers of {{ $labels.kind }} are paused after too many failures or crashes; resume them in the console"
 
       - alert: RecurringJobGaveUp
         # The second line covers new instances: increase() misses a job that gives up before the first scrape

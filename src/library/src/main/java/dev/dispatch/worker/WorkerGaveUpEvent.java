@@ -1,14 +1,21 @@
 package dev.dispatch.worker;
 
 /**
- * An application event: a turn has failed {@code max-attempts} times. The worker is paused now, or waits for its next
- * time if it is a {@link Recurring} job.
+ * An application event: Dispatch has given up on a turn. It is published whenever Dispatch itself pauses a worker.
+ *
+ * <ul>
+ *   <li>The turn has failed {@code max-attempts} times. The worker is paused now, or waits for its next time if it is
+ *       a {@link Recurring} job.
+ *   <li>An instance has crashed or run out of memory during the turn, three times in a row. The worker is paused now,
+ *       even if it is a job.
+ * </ul>
  *
  * <p>The instance that owns the worker publishes the event, on one thread for all listeners. So a slow listener
  * delays other events, but no turn. Delivery is best effort: a crash can lose or repeat an event, and at most 50,000
  * events wait.
  *
  * @param name of the worker
+ * @param attempts how many have failed, or have crashed, in a row
  * @param failure why the last attempt failed
  */
 public record WorkerGaveUpEvent(String kind, String name, int attempts, String failure) {}

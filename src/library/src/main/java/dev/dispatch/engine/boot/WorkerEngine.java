@@ -156,7 +156,8 @@ final class WorkerEngine
             Set<String> exclusiveKinds = context.test().isTest() ? Set.of() : Set.copyOf(kinds.keySet());
             membership = store.map(
                     opened -> new MembershipService(opened.instanceTable(), properties, exclusiveKinds, failures));
-            membership.ifPresent(service -> store.orElseThrow().commitLoop().setCrashCheck(service::hasSeenCrash));
+            membership.ifPresent(service ->
+                    store.orElseThrow().commitLoop().setCrashCheck(service::hasSeenCrash, service::wasLastLossAStop));
         }
     }
 
@@ -269,6 +270,13 @@ final class WorkerEngine
 
     boolean mayTakeTurns() {
         return mayTakeTurns;
+    }
+
+    /** Tells the store and the rosters that a kill from now on is no crash. Does not wait. */
+    void announceStop() {
+        membership.ifPresent(MembershipService::announceStop);
+        runningKinds.ifPresent(each ->
+                each.turnRunners().values().forEach(turns -> turns.loop().announceStop()));
     }
 
     /** Ends the turns after the rosters have moved, if other instances stay. */

@@ -38,6 +38,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
@@ -61,6 +62,13 @@ class WorkersAutoConfiguration {
     @Conditional(Enabled.class)
     TurnPhase dispatchTurnPhase(WorkerEngine engine) {
         return new TurnPhase(engine);
+    }
+
+    @Bean
+    @Conditional(Enabled.class)
+    @Lazy(false)
+    StopAnnouncer dispatchStopAnnouncer(WorkerEngine engine, ConfigurableApplicationContext application) {
+        return new StopAnnouncer(engine, application);
     }
 
     static <T> BindResult<T> bind(Environment settings, String name, Class<T> type) {

@@ -19,6 +19,9 @@ import java.util.UUID;
  *
  * <p>A crash can take all replicas of a roster. So while a crash is likely, the store gets each attempt before it begins, and the next load
  * counts it; see {@link ChangeTracker#recordsAttemptsOf}.
+ *
+ * <p>A kill during a graceful stop is no crash. A stopping instance tells its rosters by {@link Exchange#isStopping},
+ * and the next load by its row in the store; see {@link LoadCause}.
  */
 final class CrashSuspicion {
     static final int CRASHES_OF_A_SUSPECT = 2;
@@ -34,13 +37,19 @@ final class CrashSuspicion {
         if (entry.isSuspect() && entry.isReceiving()) {
             clear(next);
         } else if (entry.isSuspect()) {
-            String reason = "Paused, as an instance ended or ran out of memory during this turn, " + next.crashes
-                    + " times in a row";
             next.paused = true;
-            next.failure = Failure.ofRunningAttempt(entry, reason, 0, now);
+            next.failure = Failure.ofRunningAttempt(entry, reasonOfPause(next.crashes), 0, now);
         } else if (next.crashes == CRASHES_OF_A_SUSPECT) {
             next.holds = entry.holds().forRestart(now + RESTART_MILLIS);
         }
+    }
+
+    static String reasonOfPause(int crashes) {
+        return "Paused, as an instance ended or ran out of memory during this turn, " + crashes + " times in a row";
+    }
+
+    static boolean hasPaused(WorkerEntry entry) {
+        return entry.paused() && entry.crashes() > CRASHES_OF_A_SUSPECT;
     }
 
     static void clear(EntryBuilder next) {

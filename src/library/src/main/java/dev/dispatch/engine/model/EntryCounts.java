@@ -11,6 +11,7 @@ final class EntryCounts {
     private int failing;
     private int paused;
     private int gaveUp;
+    private int pausedByCrashes;
     private int withFailure;
     private long contentBytes;
 
@@ -31,6 +32,7 @@ final class EntryCounts {
             return;
         }
         paused += entry.paused() ? sign : 0;
+        pausedByCrashes += CrashSuspicion.hasPaused(entry) ? sign : 0;
         if (entry.failure() != null) {
             withFailure += sign;
             contentBytes += (long) sign * entry.failure().message().length();
@@ -49,6 +51,10 @@ final class EntryCounts {
 
     int gaveUp() {
         return gaveUp;
+    }
+
+    int pausedByCrashes() {
+        return pausedByCrashes;
     }
 
     /** The workers that have a last failure, even if they have recovered. */

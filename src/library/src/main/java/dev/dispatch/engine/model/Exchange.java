@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param running the tokens of the sender's attempts that have no result yet
  * @param epoch the sender's {@code Permit.since}. A roster with a store hands out turns only if it {@linkplain SaveLog#isComparedIn was compared} in this
  *     epoch or later
- * @param isStopping whether the process stops gracefully, and no longer waits for its attempts. Their loss then does
- *     not count as a crash
+ * @param isStopping whether the process has begun a graceful stop. The loss of its attempts then does not count as a
+ *     crash
  */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
 public record Exchange(

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * What has happened in a roster since its last answer, for the home to act on. Best effort: news are not replicated, and get lost with their answer.
  *
- * @param gaveUp the workers whose turns have used up their attempts
+ * @param gaveUp the workers whose turns have used up their attempts, or have crashed too often
  * @param replies for waiting callers. With a store, the next save sends them too
  * @param hasFollowUps whether a roster without a store has {@linkplain MessageHandler#followUps follow-ups}. An answer says so for new ones, and then once a second.
  *     With a store, whether it has {@linkplain MessageHandler#unchecked keys to check}
@@ -16,5 +16,6 @@ public record RosterNews(List<Envelope> deadLetters, List<GaveUp> gaveUp, List<R
 
     public static final RosterNews NONE = new RosterNews(List.of(), List.of(), List.of(), false);
 
-    public record GaveUp(String name, int attempts, String failure) {}
+    /** {@code isPaused} is false for a job that only skips its run. */
+    public record GaveUp(String name, int attempts, String failure, boolean isPaused) {}
 }

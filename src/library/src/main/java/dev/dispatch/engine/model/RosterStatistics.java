@@ -111,7 +111,13 @@ final class RosterStatistics {
                 + counts.contentBytes()
                 + (long) DETAIL_BYTES * (traces.size() + counts.withFailure())
                 + (long) History.LINE_BYTES * workers.earlierLines();
-        return new WorkerRoster.Count(workers.size(), counts.failing(), counts.paused(), counts.gaveUp(), mail, bytes);
+        return new WorkerRoster.Count(
+                workers.size(),
+                counts.failing(),
+                counts.paused(),
+                counts.gaveUp() + counts.pausedByCrashes(),
+                mail,
+                bytes);
     }
 
     /** Adds up the padding of the states that {@link #count} includes. */

@@ -100,18 +100,24 @@ final class RunningAttempts {
             default -> lifecycle.fail(slot, entry, result, now, mustSave);
         }
         if (result.outcome() == TurnResult.Outcome.GAVE_UP || result.outcome() == TurnResult.Outcome.SKIPPED) {
-            home.reportGaveUp(new RosterNews.GaveUp(result.name(), entry.failedAttempts() + 1, result.failure()));
+            home.reportGaveUp(new RosterNews.GaveUp(
+                    result.name(),
+                    entry.failedAttempts() + 1,
+                    result.failure(),
+                    result.outcome() == TurnResult.Outcome.GAVE_UP));
         }
     }
 
     /** Ends the attempts that were running when their workers were last saved. */
-    void finishLoad(boolean followsCrash, long now) {
+    void finishLoad(LoadCause cause, long now) {
         for (int slot : workers.running()) {
             WorkerEntry entry = workers.entry(slot);
-            if (followsCrash && (!entry.isReceiving() || workers.firstMessage(slot) != null)) {
-                crash(slot, entry, now);
-            } else {
+            if (cause == LoadCause.START || (entry.isReceiving() && workers.firstMessage(slot) == null)) {
                 lifecycle.abandon(slot, entry);
+            } else if (cause == LoadCause.KILL_DURING_STOP) {
+                lifecycle.lose(slot, entry, now);
+            } else {
+                crash(slot, entry, now);
             }
         }
     }
@@ -124,6 +130,10 @@ final class RunningAttempts {
                     "An instance ended or ran out of memory during this message, " + (entry.crashes() + 1)
                             + " times in a row",
                     now);
+        } else if (entry.isSuspect()) {
+            int crashes = entry.crashes() + 1;
+            home.reportGaveUp(
+                    new RosterNews.GaveUp(workers.name[slot], crashes, CrashSuspicion.reasonOfPause(crashes), true));
         }
     }
 

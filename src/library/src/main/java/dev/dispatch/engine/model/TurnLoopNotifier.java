@@ -39,7 +39,7 @@ final class TurnLoopNotifier {
         answered = null;
     }
 
-    /** Stops all notifications but {@link #askForSave} until {@link #attach}. Collects news meanwhile, unless this is a backup. */
+    /** Stops all notifications but {@link #askForSave} until {@link #attach}. Collects replies meanwhile, unless this is a backup. */
     void beginExchange(@Nullable Watcher next) {
         watcher = null;
         answered = next;
@@ -85,12 +85,17 @@ final class TurnLoopNotifier {
         }
     }
 
+    /** Keeps the news for the next exchange of a home, because a roster has no watcher right after a load or a move. */
     void reportGaveUp(RosterNews.GaveUp worker) {
-        report(() -> gaveUp.add(worker));
+        gaveUp.add(worker);
+        askForExchange();
     }
 
     void reportReply(Reply reply) {
-        report(() -> replies.add(reply));
+        if (watcher != null || answered != null) {
+            replies.add(reply);
+            askForExchange();
+        }
     }
 
     void askForSave() {
@@ -99,13 +104,6 @@ final class TurnLoopNotifier {
             present.needsSave();
         }
         askForExchange(); // without a store, its answer reports the follow-ups
-    }
-
-    private void report(Runnable note) {
-        if (watcher != null || answered != null) {
-            note.run();
-            askForExchange();
-        }
     }
 
     RosterNews takeNews(List<Envelope> deadLetters, boolean hasFollowUps) {

@@ -78,6 +78,7 @@ final class WorkerLifecycle {
         RECEIVE(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
         FINISH(from(RUNNING, PAUSING), to(ENDED)),
         CRASH(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
+        LOSE(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
         ABANDON(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
         UPDATE(from(WAITING, FAILING, PAUSED), to(WAITING, PAUSED)),
         RESCHEDULE(from(WAITING, FAILING, PAUSED)),
@@ -281,14 +282,25 @@ final class WorkerLifecycle {
 
     /** Ends an attempt whose process has crashed or run out of memory. {@link CrashSuspicion} may hold or pause the worker. */
     void crash(int slot, WorkerEntry entry, long now) {
+        EntryBuilder next = afterLoss(entry, now);
+        CrashSuspicion.countCrash(entry, next, now);
+        transition(Event.CRASH, slot, entry, next.build(), workers.nextTurnAt[slot]);
+        changes.save(slot);
+    }
+
+    /** Ends an attempt whose process was killed during its stop. The new version tells a lost run from a missed one. */
+    void lose(int slot, WorkerEntry entry, long now) {
+        transition(Event.LOSE, slot, entry, afterLoss(entry, now).build(), workers.nextTurnAt[slot]);
+        changes.save(slot);
+    }
+
+    private EntryBuilder afterLoss(WorkerEntry entry, long now) {
         Attempt attempt = entry.runningAttempt();
         EntryBuilder next = nextVersion(entry, now);
         next.attempt = null;
         next.history = History.of(attempt.since(), 0, History.Outcome.LOST, attempt.host(), null, null)
                 .after(entry.history(), workers.historyDetail());
-        CrashSuspicion.countCrash(entry, next, now);
-        transition(Event.CRASH, slot, entry, next.build(), workers.nextTurnAt[slot]);
-        changes.save(slot);
+        return next;
     }
 
     /** Forgets an attempt that will have no result, such as after a graceful stop. The turn is due again. */

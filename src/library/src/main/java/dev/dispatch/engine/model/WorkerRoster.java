@@ -37,7 +37,11 @@ public final class WorkerRoster extends Roster {
     /** A smaller step of the wall clock is not worth a scan of the roster; see {@link RosterClock}. */
     public static final long MIN_CLOCK_STEP_MILLIS = 1_000;
 
-    /** The numbers of workers and of their messages, and the estimated heap for one replica of their rosters. */
+    /**
+     * The numbers of workers and of their messages, and the estimated heap for one replica of their rosters.
+     *
+     * @param gaveUp the workers that Dispatch itself has paused, after failures or after crashes
+     */
     public record Count(long workers, long failing, long paused, long gaveUp, MailCount mail, long bytes) {
         public static final Count NONE = new Count(0, 0, 0, 0, MailCount.NONE, 0);
 
@@ -120,15 +124,12 @@ public final class WorkerRoster extends Roster {
         return new WorkerRoster(new SaveLog(mark, load), new TurnLoopNotifier());
     }
 
-    /**
-     * Must follow the last worker and message of a load.
-     *
-     * @param followsCrash whether the last replicas may have ended in a crash; see {@link CrashSuspicion}
-     */
-    public void finishLoad(boolean followsCrash, long now) {
+    /** Must follow the last worker and message of a load. */
+    public void finishLoad(LoadCause cause, long now) {
         messages.finishLoad(now);
-        attempts.finishLoad(followsCrash, now);
-        changes.recordsUntil = followsCrash && !saveLog().storedMark().equals(Mark.NONE) ? NEVER : 0;
+        attempts.finishLoad(cause, now);
+        changes.recordsUntil =
+                cause != LoadCause.START && !saveLog().storedMark().equals(Mark.NONE) ? NEVER : 0;
     }
 
     // Calls

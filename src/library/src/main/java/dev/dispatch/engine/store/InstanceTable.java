@@ -31,6 +31,9 @@ public class InstanceTable {
 
     private static final Pattern SERVERS = Pattern.compile("//(?:[^/?;]*@)?([^/?;]+)");
 
+    /** Begins the column {@code kinds} of a stopping instance. Versions that do not know it skip empty lines. */
+    private static final String STOPPING = "\n\n";
+
     /**
      * The row of a cluster.
      *
@@ -56,8 +59,10 @@ public class InstanceTable {
      *
      * @param address null until it listens
      * @param seenAt rises with each heartbeat
+     * @param isStopping whether it has begun a graceful stop
      */
-    public record InstanceRow(Identity identity, @Nullable InetSocketAddress address, long startedAt, long seenAt) {
+    public record InstanceRow(
+            Identity identity, @Nullable InetSocketAddress address, long startedAt, long seenAt, boolean isStopping) {
         public UUID process() {
             return identity.process();
         }
@@ -127,6 +132,14 @@ public class InstanceTable {
         });
     }
 
+    /** Records in the row of an instance that it has begun a graceful stop. */
+    public void recordStop(Identity self) {
+        var unused = query(jdbc -> jdbc.update(
+                "UPDATE dispatch_instances SET kinds = ? WHERE process = ?",
+                STOPPING + String.join("\n", self.kinds()),
+                self.process().toString()));
+    }
+
     /** Reads all three tables, on PostgreSQL in one round trip. */
     public Contents read() {
         Contents all = new Contents(new HashMap<>(), new HashMap<>(), new ArrayList<>());
@@ -167,7 +180,8 @@ public class InstanceTable {
                 identity,
                 address == null ? null : new InetSocketAddress(address, row.getInt("port")),
                 row.getLong("started_at"),
-                row.getLong("seen_at"));
+                row.getLong("seen_at"),
+                row.getString("kinds").startsWith(STOPPING));
     }
 
     /** Deletes the row of an instance, unless it has a heartbeat after this time. */

@@ -75,7 +75,7 @@ final class KindMetrics {
         scanned("dispatch.workers.paused", "Workers here that are paused", WorkerRoster.Count::paused);
         scanned(
                 "dispatch.workers.gave.up",
-                "Workers here that are paused because a turn has used up its attempts",
+                "Workers here that are paused because a turn has used up its attempts, or has crashed three instances",
                 WorkerRoster.Count::gaveUp);
         // For all kinds, because another version of the application may have sent messages
         scanned(

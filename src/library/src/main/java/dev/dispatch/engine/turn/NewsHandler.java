@@ -72,7 +72,7 @@ final class NewsHandler {
 
     private void logGaveUp(RosterNews.GaveUp worker) {
         String next =
-                kind.isRecurring() ? "the job waits for its next time" : "the worker is paused until it is resumed";
+                worker.isPaused() ? "the worker is paused until it is resumed" : "the job waits for its next time";
         gaveUp.log(
                 worker.name(),
                 "gave up after attempt %d, and %s: %s".formatted(worker.attempts(), next, worker.failure()));

@@ -150,6 +150,11 @@ final class RosterLink {
         needsSync |= attempts.cancelWithdrawn(inFlight == null ? Long.MAX_VALUE : inFlight.firstToken());
     }
 
+    /** Asks for an exchange if the roster may have given attempts to this instance. */
+    void syncIfBusy() {
+        needsSync |= !isIdle();
+    }
+
     /** Interrupts the open attempts, and asks for an exchange if there are any. */
     void interrupt(String reason) {
         needsSync |= !attempts.isEmpty();

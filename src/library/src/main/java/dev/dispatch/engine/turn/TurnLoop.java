@@ -60,6 +60,7 @@ public final class TurnLoop<S> {
 
     private boolean hasBean;
     private boolean isApplicationReady;
+    private boolean isStopAnnounced;
     private boolean isStopping;
     private boolean isEndingTurns;
     private boolean hasStopTimedOut;
@@ -212,7 +213,7 @@ public final class TurnLoop<S> {
         Instances instances = client.instances();
         Placement here = new Placement(instances.self().id(), instances.self().name(), Instant.ofEpochMilli(now));
         Exchange exchange = link.beginExchange(
-                here, instances, request, nextToken, cluster.permit().since(), hasStopTimedOut);
+                here, instances, request, nextToken, cluster.permit().since(), isStopAnnounced || hasStopTimedOut);
         nextToken += (request == null ? 0 : request.limit()) + 1;
         client.rosters()
                 .exchange(link.key, exchange, watcher(link, exchange.firstToken()))
@@ -384,6 +385,14 @@ public final class TurnLoop<S> {
             hasBean = true;
             isApplicationReady = true;
             links.forEach(RosterLink::resync);
+        });
+    }
+
+    /** Tells the rosters that this process is about to end, so that a kill from now on counts as no crash. */
+    public void announceStop() {
+        events.execute(() -> {
+            isStopAnnounced = true;
+            links.forEach(RosterLink::syncIfBusy);
         });
     }
 

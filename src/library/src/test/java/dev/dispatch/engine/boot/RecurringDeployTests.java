@@ -36,6 +36,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -181,16 +182,7 @@ class RecurringDeployTests {
 
     @Test
     void runThatACrashHasLostIsRepeatedAlthoughItsCronHasChanged() {
-        JdbcTemplate sql = new JdbcTemplate(database);
-        CompletableFuture<List<String>> leftByCrash = new CompletableFuture<>();
-        try (ConfigurableApplicationContext old = start(0, "--sweep=* * * * * *")) {
-            old.getBean(Application.class).duringSweep =
-                    () -> leftByCrash.complete(sql.queryForList("SCRIPT", String.class));
-            await().until(leftByCrash::isDone);
-        }
-        sql.execute("DROP ALL OBJECTS");
-        leftByCrash.join().forEach(sql::execute);
-        sql.update("UPDATE dispatch_instances SET pid = ?", Integer.MAX_VALUE); // this process has not ended
+        restoreLossOfARun(false);
 
         ConfigurableApplicationContext instance = start(0, "--sweep=0 0 0 29 2 *");
 
@@ -198,6 +190,62 @@ class RecurringDeployTests {
                         jobs(instance).find("sweep").orElseThrow().nextTurn())
                 .isAfter(Instant.now()));
         assertThat(instance.getBean(Application.class).hasSwept).isTrue();
+    }
+
+    @Test
+    void killDuringAStopIsNoThirdCrashAndItsRunIsRepeated() {
+        restoreThirdLossOfARun(true);
+
+        ConfigurableApplicationContext instance = start(0, "--sweep=0 0 0 29 2 *");
+
+        assertThat(jobs(instance).find("sweep").orElseThrow().paused()).isFalse();
+        await().untilTrue(instance.getBean(Application.class).hasSwept);
+    }
+
+    @Test
+    void thirdCrashPausesAJobWithAWarningAndAnEvent(CapturedOutput log) {
+        restoreThirdLossOfARun(false);
+
+        ConfigurableApplicationContext instance = start(0, "--sweep=* * * * * *");
+
+        assertThat(jobs(instance).find("sweep").orElseThrow().paused()).isTrue();
+        await().untilAsserted(() -> assertThat(instance.getBean(Application.class).events)
+                .singleElement()
+                .returns("sweep", WorkerGaveUpEvent::name)
+                .returns(3, WorkerGaveUpEvent::attempts));
+        assertThat(log).contains("sweep (recurring) gave up after attempt 3, and the worker is paused");
+    }
+
+    private void restoreThirdLossOfARun(boolean isStopping) {
+        restoreLossOfARun(isStopping);
+        new JdbcTemplate(database)
+                .update("UPDATE dispatch_workers SET attempts = ? || attempts WHERE name = 'sweep'", "CRASHES\t2\n");
+    }
+
+    /** Leaves the database as a kill during a run of the sweep does. */
+    private void restoreLossOfARun(boolean isStopping) {
+        JdbcTemplate sql = new JdbcTemplate(database);
+        CompletableFuture<List<String>> leftByKill = new CompletableFuture<>();
+        try (ConfigurableApplicationContext old = start(0, "--sweep=* * * * * *")) {
+            old.getBean(Application.class).duringSweep = () -> {
+                if (isStopping && !leftByKill.isDone()) {
+                    old.publishEvent(new ContextClosedEvent(old)); // the stop gets no further
+                    awaitHeartbeat(sql);
+                    awaitHeartbeat(sql);
+                }
+                leftByKill.complete(sql.queryForList("SCRIPT", String.class));
+            };
+            await().until(leftByKill::isDone);
+        }
+        sql.execute("DROP ALL OBJECTS");
+        leftByKill.join().forEach(sql::execute);
+        sql.update("UPDATE dispatch_instances SET pid = ?", Integer.MAX_VALUE); // this process has not ended
+    }
+
+    private static void awaitHeartbeat(JdbcTemplate sql) {
+        String select = "SELECT seen_at FROM dispatch_instances";
+        var last = sql.queryForList(select);
+        await().until(() -> !sql.queryForList(select).equals(last));
     }
 
     private static long daysUntilReport(Workers<?> jobs) {

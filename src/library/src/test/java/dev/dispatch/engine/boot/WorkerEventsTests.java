@@ -19,7 +19,7 @@ import org.springframework.context.ApplicationEventPublisher;
 
 class WorkerEventsTests {
     private static final RosterNews GAVE_UP =
-            new RosterNews(List.of(), List.of(new RosterNews.GaveUp("Ada", 3, "broken")), List.of(), false);
+            new RosterNews(List.of(), List.of(new RosterNews.GaveUp("Ada", 3, "broken", true)), List.of(), false);
 
     private final Queue<Object> heard = new ConcurrentLinkedQueue<>();
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();

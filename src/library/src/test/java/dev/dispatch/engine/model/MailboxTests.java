@@ -173,7 +173,7 @@ class MailboxTests {
         List<Envelope> saved = checkpoint().mail().messages();
         roster = WorkerRoster.stored(Mark.NONE, 8);
         saved.forEach(roster.messages()::restore);
-        roster.finishLoad(true, now);
+        roster.finishLoad(LoadCause.CRASH, now);
 
         assertThat(awaitingSuccessor().id()).isEqualTo(first.id());
     }
@@ -187,7 +187,7 @@ class MailboxTests {
         List<Envelope> saved = checkpoint().mail().messages();
         roster = WorkerRoster.stored(Mark.NONE, 8);
         saved.forEach(roster.messages()::restore);
-        roster.finishLoad(true, now);
+        roster.finishLoad(LoadCause.CRASH, now);
         assertThat(deadLetters()).isEmpty();
         assertThat(roster.messages().takeNews(now).hasFollowUps()).isTrue();
 
@@ -382,7 +382,7 @@ class MailboxTests {
         roster.messages()
                 .restore(new Envelope(message, 1, Envelope.Status.WAITING, ahead).failed("No", ahead + 500, ahead));
 
-        roster.finishLoad(false, now);
+        roster.finishLoad(LoadCause.START, now);
 
         assertThat(exchange(1)).isEmpty();
         now += 500;

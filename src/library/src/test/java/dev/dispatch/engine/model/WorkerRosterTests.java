@@ -835,6 +835,36 @@ class WorkerRosterTests {
     }
 
     @Test
+    void pauseAfterCrashesIsReportedOnceAndCountedUntilTheResume() {
+        enlist("Ada");
+        crashTwice();
+        now += 10_000;
+        begin(GOTHAM);
+        processes = Set.of(METROPOLIS);
+
+        assertThat(exchange(METROPOLIS, 10, List.of()).news().gaveUp())
+                .map(RosterNews.GaveUp::name)
+                .containsExactly("Ada");
+        assertThat(exchange(METROPOLIS, 10, List.of()).news().gaveUp()).isEmpty();
+        assertThat(roster.count().gaveUp()).isOne();
+
+        steer(Control.RESUME);
+        steer(Control.PAUSE);
+        assertThat(roster.count().gaveUp()).isZero();
+    }
+
+    @Test
+    void workerThatGivesUpRightAfterAMoveIsReportedToItsNewHome() {
+        enlist("Ada");
+        TurnResult last = result("Ada", begin(GOTHAM), null, due(now), "down", TurnResult.Outcome.GAVE_UP, 1);
+        roster = WorkerRoster.of(roster.snapshot(), roster.extras());
+
+        exchange(GOTHAM, 0, List.of(last));
+
+        assertThat(exchange(METROPOLIS, 10, List.of()).news().gaveUp()).hasSize(1);
+    }
+
+    @Test
     void callsKeepTheCountOfCrashesAndTheWaitAfterThem() {
         enlist("Ada");
         crashTwice();

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.CheckpointMail;
+import dev.dispatch.engine.model.LoadCause;
 import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.RejectedWorker;
@@ -93,7 +94,7 @@ class MailStoreTests {
                 rosters,
                 1,
                 filled -> filled.values().forEach(roster -> {
-                    roster.finishLoad(false, 10);
+                    roster.finishLoad(LoadCause.START, 10);
                     loaded.addAll(roster.mailOperations().mailbox("Ada"));
                     roster.mailOperations().deadLetters().forEach(loaded::add);
                 }));

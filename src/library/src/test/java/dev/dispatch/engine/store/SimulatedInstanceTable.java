@@ -29,9 +29,9 @@ public class SimulatedInstanceTable extends InstanceTable {
     public void beat(Identity self, @Nullable InetSocketAddress listening) {
         write(rows -> rows.instances.merge(
                 self.process(),
-                new InstanceRow(self, listening, clock.getAsLong(), clock.getAsLong()),
-                (old, next) ->
-                        new InstanceRow(self, listening, old.startedAt(), Math.max(next.seenAt(), old.seenAt() + 1))));
+                new InstanceRow(self, listening, clock.getAsLong(), clock.getAsLong(), false),
+                (old, next) -> new InstanceRow(
+                        self, listening, old.startedAt(), Math.max(next.seenAt(), old.seenAt() + 1), false)));
     }
 
     @Override

@@ -125,7 +125,9 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
                 instance.client.instances(),
                 instance.acknowledgments,
                 world.heaps.budget(instance, PlantedBug.LOAD_IGNORES_HEAP));
-        loop.setCrashCheck(() -> heartbeat.hasSeenCrash() && world.bug != PlantedBug.LOAD_FORGETS_CRASHES);
+        loop.setCrashCheck(
+                () -> heartbeat.hasSeenCrash() && world.bug != PlantedBug.LOAD_FORGETS_CRASHES,
+                heartbeat::wasLastLossAStop);
         loop.simulate(committing::wake);
 
         loop.setRelay(table.relay(Map.of(SimulatedWorkers.KIND, instance.kindClient), instance.clock));

@@ -478,8 +478,9 @@ class TurnLoopTests {
         assertThat(roster.extras().orphans()).isEmpty();
     }
 
-    @Test
-    void turnThatOutlastsAGracefulStopIsRepeatedAfterItAndCountsAsNoCrash() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void turnThatOutlastsAGracefulStopIsRepeatedAfterItAndCountsAsNoCrash(boolean isKilledEarly) {
         WorkerRoster first = rosterOf(1);
         Semaphore answer = new Semaphore(0);
         worker = (state, turn) -> {
@@ -491,8 +492,12 @@ class TurnLoopTests {
         run(loop, 500);
         await().until(answer::hasQueuedThreads);
 
-        loop.endTurns();
-        loop.interruptTurns();
+        if (isKilledEarly) {
+            loop.announceStop();
+        } else {
+            loop.endTurns();
+            loop.interruptTurns();
+        }
         run(loop, 500);
         answer.release();
 

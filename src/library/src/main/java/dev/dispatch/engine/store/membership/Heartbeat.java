@@ -10,6 +10,7 @@ import dev.dispatch.engine.store.MemberList;
 import dev.dispatch.grid.sql.StoreException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -49,6 +50,8 @@ public final class Heartbeat {
     private volatile @Nullable MembershipSnapshot latest;
     private volatile OptionalLong failedAt = OptionalLong.empty();
     private volatile boolean hasSeenCrash;
+    private volatile boolean wasLastLossAStop;
+    private volatile boolean isStopping;
     private volatile @Nullable String secret;
     private volatile List<String> hosts = List.of();
     private volatile @Nullable InetSocketAddress address;
@@ -87,6 +90,16 @@ public final class Heartbeat {
         return hasSeenCrash;
     }
 
+    /** Whether all instances that the cluster has lost last had begun a graceful stop, as when a deploy kills them. */
+    public boolean wasLastLossAStop() {
+        return wasLastLossAStop;
+    }
+
+    /** Makes the next beats record that this instance has begun a graceful stop. */
+    void announceStop() {
+        isStopping = true;
+    }
+
     public void listenAt(InetSocketAddress listening) {
         address = listening;
     }
@@ -101,6 +114,9 @@ public final class Heartbeat {
         long start = nanoTime.getAsLong();
         try {
             table.beat(self, address);
+            if (isStopping) {
+                table.recordStop(self);
+            }
             latest = read(start, members);
             failedAt = OptionalLong.empty();
             return latest();
@@ -130,6 +146,7 @@ public final class Heartbeat {
         if (!Collections.disjoint(dead, rows.keySet())) {
             hasSeenCrash = true;
         }
+        noteLosses(rows.values(), dead, list);
         dead.addAll(detector.findStopped(list.processes(), rows.keySet(), now));
 
         CompetingClusters competitors = new CompetingClusters(clusters, all, dead);
@@ -145,6 +162,18 @@ public final class Heartbeat {
                 reports,
                 dead,
                 competitors.aheadOf(mine));
+    }
+
+    /** Survivors evict an instance, and load its rosters, long before its heartbeat times out. So both count. */
+    private void noteLosses(Collection<InstanceRow> rows, Set<UUID> dead, MemberList list) {
+        MemberList before = latest().map(MembershipSnapshot::list).orElse(list);
+        List<InstanceRow> lost = rows.stream()
+                .filter(row -> dead.contains(row.process())
+                        || (before.contains(row.process()) && !list.contains(row.process())))
+                .toList();
+        if (!lost.isEmpty()) {
+            wasLastLossAStop = lost.stream().allMatch(InstanceRow::isStopping);
+        }
     }
 
     /** Deletes what crashed instances have left behind: their rows first, and their reports in a later heartbeat. */

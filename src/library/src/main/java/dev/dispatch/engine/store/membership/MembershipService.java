@@ -80,6 +80,17 @@ public final class MembershipService implements MemberConfigCustomizer {
         return heartbeat.hasSeenCrash();
     }
 
+    /** See {@link Heartbeat#wasLastLossAStop}. */
+    public boolean wasLastLossAStop() {
+        return heartbeat.wasLastLossAStop();
+    }
+
+    /** Records in the store that this instance has begun a graceful stop. Does not wait. */
+    public void announceStop() {
+        heartbeat.announceStop();
+        heartbeatLoop.wake();
+    }
+
     @Override
     public void customize(Config config) {
         config.getMemberAttributeConfig()

@@ -5,6 +5,7 @@ import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.LoadCause;
 import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.SaveLog.Summary;
 import dev.dispatch.engine.model.WorkerId;
@@ -78,6 +79,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     private volatile @Nullable Acknowledgments acknowledgments;
     private volatile @Nullable HeapBudget heap;
     private volatile BooleanSupplier crashCheck = () -> false;
+    private volatile BooleanSupplier stopCheck = () -> false;
     private volatile @Nullable Relay relay;
     private volatile Consumer<Set<WorkerId>> followUpListener = targets -> {};
 
@@ -116,13 +118,18 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         this.heap = heap;
     }
 
-    /** Sets what tells whether an instance has ended without a graceful stop; see {@link WorkerRoster#finishLoad}. */
-    public void setCrashCheck(BooleanSupplier hasSeenCrash) {
+    /** Sets what tells how instances have ended; see {@link WorkerRoster#finishLoad}. */
+    public void setCrashCheck(BooleanSupplier hasSeenCrash, BooleanSupplier wasLastLossAStop) {
         crashCheck = hasSeenCrash;
+        stopCheck = wasLastLossAStop;
     }
 
-    boolean hasSeenCrash() {
-        return crashCheck.getAsBoolean();
+    /** {@code wereInMemory} says whether the missing rosters have vanished while this instance was running. */
+    LoadCause loadCause(boolean wereInMemory) {
+        if (!wereInMemory && !crashCheck.getAsBoolean()) {
+            return LoadCause.START;
+        }
+        return stopCheck.getAsBoolean() ? LoadCause.KILL_DURING_STOP : LoadCause.CRASH;
     }
 
     HeapBudget heap() {

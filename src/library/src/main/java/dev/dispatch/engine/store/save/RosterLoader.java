@@ -103,7 +103,7 @@ final class RosterLoader {
             throw new CancellationException();
         }
         loop.recordProgress();
-        filled.values().forEach(roster -> roster.finishLoad(wasComplete || loop.hasSeenCrash(), loop.clock.millis()));
+        filled.values().forEach(roster -> roster.finishLoad(loop.loadCause(wasComplete), loop.clock.millis()));
         filled.forEach(loop.lostRows::loaded);
         // A kind may have left the cluster meanwhile
         List<RosterId> served = filled.keySet().stream()

@@ -54,6 +54,35 @@ class MemberListTests {
     }
 
     @Test
+    void survivorTellsAKillDuringAStopFromTheNextCrash() {
+        c.heartbeat.announceStop();
+        c.beat();
+        c.isFrozen = true;
+        together(a, b);
+        cluster.run(100);
+        assertThat(a.heartbeat.wasLastLossAStop()).isTrue();
+
+        b.isFrozen = true;
+        together(a);
+        cluster.run(100);
+        assertThat(a.heartbeat.wasLastLossAStop()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void lossOfAllInstancesIsACrashUnlessEachHasBegunToStop(int stopping) {
+        all.subList(0, stopping).forEach(node -> node.heartbeat.announceStop());
+        cluster.run(1_000);
+        all.forEach(node -> node.isFrozen = true);
+
+        Node next = cluster.start();
+        cluster.run(30_000);
+
+        assertThat(next.acts()).isTrue();
+        assertThat(next.heartbeat.wasLastLossAStop()).isEqualTo(stopping == all.size());
+    }
+
+    @Test
     void joinKeepsTheGateOpen() {
         List<Permit> permits = new ArrayList<>();
         a.gate.subscribe(() -> permits.add(a.permit()));
