@@ -56,6 +56,12 @@ public final class LostRowCheck {
         }
     }
 
+    /** Expects none of the rows that the store has had so far. */
+    public void reset() {
+        latest = null;
+        canary = null;
+    }
+
     /** Whether the store lacks a row that it had: somebody deleted it or restored a backup, or a replica that was behind has taken over. */
     boolean hasLostRows(Set<RosterId> loaded) {
         boolean isLost = false;
