@@ -19,6 +19,7 @@ import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.NamingStrategyCheck;
 import dev.dispatch.engine.turn.NewsListener;
+import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.engine.turn.TurnLoopLifecycle;
 import dev.dispatch.engine.turn.pool.ApplicationPool;
 import dev.dispatch.engine.turn.pool.PoolGate;
@@ -232,6 +233,11 @@ final class RunningKinds {
         Map<String, TurnLoopLifecycle<?>> runners = new TreeMap<>();
         own.forEach(kind -> runners.put(kind.client().kind().name(), kind.turns()));
         return runners;
+    }
+
+    /** The loops of this instance's own kinds. */
+    List<TurnLoop<?>> turnLoops() {
+        return own.stream().<TurnLoop<?>>map(kind -> kind.turns().loop()).toList();
     }
 
     /** The kinds whose Worker beans only other instances have. */

@@ -4,7 +4,7 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Ends the turns right after the web server, while the executors that turns may use still work. The rest of the {@link WorkerEngine} stops later,
- * because tasks of those executors may make calls.
+ * because tasks of those executors may make calls. The turns also end while Spring pauses the cached context of a test.
  */
 record TurnPhase(WorkerEngine engine) implements SmartLifecycle {
     @Override
@@ -22,9 +22,10 @@ record TurnPhase(WorkerEngine engine) implements SmartLifecycle {
         return engine.mayTakeTurns();
     }
 
+    /** A paused member of a cluster would stall its share of the workers. */
     @Override
     public boolean isPauseable() {
-        return false;
+        return engine.isIsolated();
     }
 
     @Override

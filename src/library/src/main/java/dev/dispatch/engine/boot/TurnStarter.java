@@ -65,6 +65,10 @@ final class TurnStarter {
         var unused = background.scheduleWithFixedDelay(task, delay);
     }
 
+    boolean isStopped() {
+        return background.getScheduledExecutor().isShutdown();
+    }
+
     /** Prevents a later start, and ends the background tasks of the kinds. Running turns go on. */
     synchronized void stop() {
         isWaiting = false;

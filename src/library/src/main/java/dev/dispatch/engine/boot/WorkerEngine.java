@@ -7,7 +7,7 @@ import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.membership.Overview;
 import dev.dispatch.engine.store.save.CommitStatus;
-import dev.dispatch.engine.turn.TurnLoopLifecycle;
+import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.ApplicationPool;
 import dev.dispatch.engine.turn.recurring.JobReconciler;
@@ -149,7 +149,7 @@ final class WorkerEngine
         DispatchProperties properties = context.properties();
         TaskFailures failures = context.failures();
         store = WorkerStore.open(properties, context.usesApplicationDatabase() ? application : null, failures);
-        if (context.test().isIsolated()) {
+        if (isIsolated()) {
             store.ifPresent(WorkerStore::isolate); // it gets no member list, so it waits for no other instance
         } else {
             // Tests with cluster names of their own may keep the same kinds in one store
@@ -196,6 +196,10 @@ final class WorkerEngine
         membership.ifPresent(MembershipService::allowResets);
 
         StartupBarrier barrier = new StartupBarrier(instances(), drain(), runningKinds(), store, membership);
+        startBackground(barrier, overview);
+    }
+
+    private void startBackground(StartupBarrier barrier, Overview overview) {
         TurnStarter turns = new TurnStarter(runningKinds(), drain(), barrier, context.failures());
         turns.repeat(new MinimumInstancesLog(instances()), MinimumInstancesLog.INTERVAL);
         store.ifPresent(opened -> turns.repeat(
@@ -247,12 +251,22 @@ final class WorkerEngine
         }
         mayTakeTurns = true;
         TurnStarter turns = joined.orElseThrow().turns();
-        // Only a SpringApplication announces that it is ready
-        if (application.containsBean("springApplicationArguments")) {
+        if (turns.isStopped()) {
+            resumeTurns();
+        } else if (application.containsBean("springApplicationArguments")) {
+            // Only a SpringApplication announces that it is ready
             turns.startAfterTimeout();
         } else {
             turns.startNow();
         }
+    }
+
+    /** Reviews jobs and schedules as after a start, because other tests may have changed them during the pause. */
+    private void resumeTurns() {
+        startBackground(joined.orElseThrow().barrier(), overview());
+        jobs().ifPresent(this::reconcileJobs);
+        runningKinds().turnLoops().forEach(TurnLoop::resume);
+        joined.orElseThrow().turns().startNow();
     }
 
     /** Runs before the runners of the application, and so keeps them and its readiness waiting until this instance is admitted. */
@@ -268,6 +282,11 @@ final class WorkerEngine
         }
     }
 
+    /** Whether this instance belongs to a test that asks for no cluster. */
+    boolean isIsolated() {
+        return context.test().isIsolated();
+    }
+
     boolean mayTakeTurns() {
         return mayTakeTurns;
     }
@@ -275,8 +294,7 @@ final class WorkerEngine
     /** Tells the store and the rosters that a kill from now on is no crash. Does not wait. */
     void announceStop() {
         membership.ifPresent(MembershipService::announceStop);
-        runningKinds.ifPresent(each ->
-                each.turnRunners().values().forEach(turns -> turns.loop().announceStop()));
+        runningKinds.ifPresent(each -> each.turnLoops().forEach(TurnLoop::announceStop));
     }
 
     /** Ends the turns after the rosters have moved, if other instances stay. */
@@ -288,9 +306,7 @@ final class WorkerEngine
 
     private TurnShutdown turnShutdown() {
         return new TurnShutdown(
-                runningKinds().turnRunners().values().stream()
-                        .map(TurnLoopLifecycle::loop)
-                        .toList(),
+                runningKinds().turnLoops(),
                 context.getBean(Handover.class),
                 instances().gate(),
                 member().getLifecycleService());
@@ -324,7 +340,7 @@ final class WorkerEngine
                 cluster.getLocalMember().getAddress(),
                 cluster.getMembers().size() - 1,
                 store.map(WorkerStore::place).orElse("none"));
-        if (store.isEmpty() && !context.test().isIsolated()) {
+        if (store.isEmpty() && !isIsolated()) {
             log.warn("Workers are lost when the last instance stops; dispatch.store.type=application keeps them in the "
                     + "database of the application");
         }
@@ -373,7 +389,7 @@ final class WorkerEngine
         return context.getBean(Drain.class);
     }
 
-    /** Spring's tests pause the contexts that they cache, but the engine cannot start twice. */
+    /** The engine cannot start twice. So only {@link TurnPhase} and {@link StorePause} follow the pause of a test. */
     @Override
     public boolean isPauseable() {
         return false;

@@ -71,6 +71,12 @@ class WorkersAutoConfiguration {
         return new StopAnnouncer(engine, application);
     }
 
+    @Bean
+    @Conditional(Enabled.class)
+    StorePause dispatchStorePause(WorkerEngine engine, ConfigurableApplicationContext application) {
+        return new StorePause(engine, application);
+    }
+
     static <T> BindResult<T> bind(Environment settings, String name, Class<T> type) {
         try {
             return Binder.get(settings).bind(name, type);

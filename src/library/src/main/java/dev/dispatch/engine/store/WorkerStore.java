@@ -5,6 +5,8 @@ import dev.dispatch.engine.cluster.HeapBudget;
 import dev.dispatch.engine.cluster.KindRosters;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
@@ -39,6 +41,8 @@ import org.springframework.util.ErrorHandler;
  * {@link #close}.
  */
 public final class WorkerStore {
+
+    private static final Duration PAUSE_TIMEOUT = Duration.ofSeconds(15);
 
     private final WorkerTable table;
     private final CommitStatus status;
@@ -213,6 +217,45 @@ public final class WorkerStore {
     /** See {@link CommitLoop#awaitLoaded}. */
     public void awaitLoaded() {
         loop.awaitLoaded();
+    }
+
+    /** Saves all changes of an {@linkplain #isolate isolated} test, and leaves the tables to other tests. */
+    public void pause() {
+        loop.setPaused(true);
+        var unused = awaitSaved();
+    }
+
+    /** Loads the workers again, as other tests have left them. If changes cannot be saved, all stay in memory. */
+    public void resume() {
+        if (awaitSaved()) {
+            rosters.values().forEach(kind -> kind.unloadLocal().join());
+            loop.awaitLoaded();
+        }
+        loop.setPaused(false);
+    }
+
+    /** Returns false if the store fails, which the loop logs, or is too slow. */
+    private boolean awaitSaved() {
+        long start = System.nanoTime();
+        do {
+            loop.awaitLoaded(); // waits for a whole review, so the relay has ended, and queued changes are saved
+            if (rosters.values().stream().mapToLong(WorkerStore::queueUnsaved).sum() == 0) {
+                return true;
+            }
+        } while (status.failure() == null && System.nanoTime() - start < PAUSE_TIMEOUT.toNanos());
+        return false;
+    }
+
+    /** Queues the results of frequent turns too, and returns how many rosters need a save. */
+    private static long queueUnsaved(KindRosters kind) {
+        return kind
+                .submit(kind.own(), new SaveCommand.QueueDeferredChanges())
+                .toCompletableFuture()
+                .join()
+                .values()
+                .stream()
+                .filter(SaveLog.Summary::needsSave)
+                .count();
     }
 
     /** Saves all unsaved changes. Turns must have ended. */

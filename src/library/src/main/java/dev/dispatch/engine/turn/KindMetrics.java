@@ -45,6 +45,7 @@ final class KindMetrics {
     private volatile int running;
     private long maxLatenessSinceReport;
     private long warnedAt;
+    private long resumedAt;
 
     /** {@code workers} counts the workers in the rosters of this instance. */
     KindMetrics(Meters meters, WorkerKind<?> kind, Supplier<WorkerRoster.Count> workers) {
@@ -141,6 +142,13 @@ final class KindMetrics {
         return Duration.ofMillis(maxLatenessMillis);
     }
 
+    /** Counts lateness only from now on, because the turns have waited on purpose. */
+    void resume(long now) {
+        resumedAt = now;
+        Arrays.fill(windows, 0);
+        maxLatenessMillis = 0;
+    }
+
     void count(RunningTurn<?> turn, long now) {
         TurnResult.Outcome outcome = turn.result().outcome();
         if (turn.isMessage()) {
@@ -165,7 +173,7 @@ final class KindMetrics {
      */
     void report(int busyThreads, long waitMillis, @Nullable String bottleneck, long now) {
         running = busyThreads;
-        long late = Math.max(maxLatenessSinceReport, waitMillis);
+        long late = Math.min(Math.max(maxLatenessSinceReport, waitMillis), Math.abs(now - resumedAt));
         maxLatenessSinceReport = 0;
         if (Math.abs(now - windowSince) >= WINDOW_MILLIS) {
             windowSince = now;

@@ -421,6 +421,15 @@ public final class TurnLoop<S> {
         });
     }
 
+    /** Notes that the stop was only a pause. Must precede the next {@link #takeTurns}. */
+    public void resume() {
+        events.execute(() -> {
+            isStopping = false;
+            hasStopTimedOut = false;
+            metrics.resume(clock.millis());
+        });
+    }
+
     /** Whether, after {@link #endTurns}, all turns have ended, and their rosters have the results. */
     public boolean haveTurnsEnded() {
         return haveTurnsEnded;

@@ -47,6 +47,17 @@ class KindMetricsTests {
     }
 
     @Test
+    void pauseOfATestMakesNoTurnLate() {
+        KindMetrics metrics = new KindMetrics(Meters.NONE, mock(), () -> WorkerRoster.Count.NONE);
+        metrics.report(0, 60_000, null, 100_000);
+
+        metrics.resume(100_000);
+        metrics.report(0, 60_500, null, 100_500);
+
+        assertThat(metrics.lateness()).hasMillis(500);
+    }
+
+    @Test
     void gaugesOfAScrapeShareOneFreshScan() {
         AtomicLong nanos = new AtomicLong();
         SharedScan<Integer> scan = new SharedScan<>(new AtomicInteger()::incrementAndGet, nanos::get);

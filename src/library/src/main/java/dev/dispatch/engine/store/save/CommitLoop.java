@@ -81,6 +81,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     private volatile BooleanSupplier crashCheck = () -> false;
     private volatile BooleanSupplier stopCheck = () -> false;
     private volatile @Nullable Relay relay;
+    private volatile boolean isPaused;
     private volatile Consumer<Set<WorkerId>> followUpListener = targets -> {};
 
     /** All rosters that this instance owned at this {@code nanoTime} are loaded. */
@@ -144,6 +145,12 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     /** Sets what wakes the owners of workers for which a save has written rows to the outbox. The listener must not block. */
     public void setFollowUpListener(Consumer<Set<WorkerId>> listener) {
         followUpListener = listener;
+    }
+
+    /** A paused loop leaves the tables to others: it applies, deletes and restores no rows. It still saves calls. */
+    public void setPaused(boolean paused) {
+        isPaused = paused;
+        requestReview();
     }
 
     void announceFollowUps(Set<WorkerId> targets) {
@@ -243,6 +250,10 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
 
     @Override
     protected long loadAndSave(boolean isLast) {
+        if (isPaused) {
+            lostRows.reset();
+            loader.expectMissing();
+        }
         if (maintenance.isRequested()) {
             comparison.requestWithin(0); // a save that has failed may have committed all the same
             requestPass(); // the failure may have dropped the workers of wake-up calls
@@ -269,7 +280,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
             status.succeeded();
         }
         recordProgress();
-        long untilHousekeeping = housekeeping.runIfDue(this::loadedUnlessLoading);
+        long untilHousekeeping = isPaused ? Long.MAX_VALUE : housekeeping.runIfDue(this::loadedUnlessLoading);
         return commit.hasBacklog() ? 0 : Math.min(untilHousekeeping, nextReview.remainingMillis());
     }
 
@@ -328,7 +339,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
 
     private void relayIfDue(boolean isReview, Permit permit) {
         Relay outbox = relay;
-        if (outbox == null) {
+        if (outbox == null || isPaused) {
             return;
         }
         if (isReview && outbox.untilPass() == 0) {

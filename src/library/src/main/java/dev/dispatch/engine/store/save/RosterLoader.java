@@ -65,6 +65,11 @@ final class RosterLoader {
         loop.status.setHeapShortage(null);
     }
 
+    /** Notes that the rosters which are missing now were unloaded on purpose. */
+    void expectMissing() {
+        wasComplete = false;
+    }
+
     /** Loads page by page. Ends early after so many bytes, or if the instance shuts down or loses its permit. */
     private void read(Set<RosterId> ids, long maxBytes, Permit permit) {
         loop.status.setHeapShortage(null);

@@ -1,0 +1,149 @@
+package dev.dispatch.engine.boot;
+
+import static dev.dispatch.engine.boot.CounterApplication.countersOf;
+import static dev.dispatch.engine.boot.CounterApplication.transactionsOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.springframework.boot.test.context.SpringBootTest.WebEnvironment.NONE;
+
+import dev.dispatch.engine.boot.CounterApplication.Add;
+import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.Recurring;
+import dev.dispatch.worker.Status;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.test.context.TestContext;
+import org.springframework.test.context.TestContextManager;
+import org.springframework.test.context.TestPropertySource;
+
+/** Contexts in Spring's cache, which pauses each of them while a test uses another one. */
+@Slow
+class PausedContextTests {
+    private static final Map<Class<?>, TestContext> cached = new HashMap<>();
+
+    static class Ticker {
+        final AtomicInteger runs = new AtomicInteger();
+
+        @Recurring(every = "100ms")
+        void tick() {
+            runs.incrementAndGet();
+        }
+    }
+
+    @SpringBootTest(
+            classes = {CounterApplication.class, Ticker.class},
+            webEnvironment = NONE,
+            properties = {"spring.config.name=none", "database=jdbc:h2:mem:paused-contexts"})
+    static class InMemory {}
+
+    @TestPropertySource(properties = "dispatch.store.type=application")
+    static class Stored extends InMemory {}
+
+    @TestPropertySource(properties = "other=context")
+    static class OtherStored extends Stored {}
+
+    @AfterAll
+    static void close() {
+        cached.values().forEach(test -> test.markApplicationContextDirty(null));
+    }
+
+    @Test
+    void contextWithoutAStoreKeepsItsWorkersAndTakesNoTurnsUntilATestReturns() {
+        ApplicationContext first = switchTo(InMemory.class);
+        countersOf(first).call("Ada", new Add(1));
+
+        ApplicationContext second = switchTo(Stored.class);
+        int runs = runsOf(first);
+        countersOf(first).send("Ada", new Add(1));
+        awaitRuns(second);
+
+        assertThat(runsOf(first)).isEqualTo(runs);
+        assertThat(countersOf(first).find("Ada").map(Status::state)).contains(1);
+        awaitRuns(switchTo(InMemory.class));
+        awaitCount(first, "Ada", 2);
+    }
+
+    @Test
+    void contextsOnOneDatabaseApplyEachCommitOnceAndContinueTheWorkersOfEachOther() {
+        for (int round = 1; round <= 4; round++) {
+            ApplicationContext context = switchTo(round % 2 == 0 ? Stored.class : OtherStored.class);
+            for (int commit = 0; commit < 15; commit++) {
+                addOnCommit(context, "Bob");
+            }
+            awaitCount(context, "Bob", 15 * round);
+        }
+    }
+
+    @Test
+    void pausedContextSavesItsCallsButLeavesTheOutboxToTheActiveOne() {
+        ApplicationContext paused = switchTo(Stored.class);
+        ApplicationContext active = switchTo(OtherStored.class);
+
+        addOnCommit(paused, "Cy");
+        countersOf(paused).send("Di", new Add(1));
+
+        awaitCount(active, "Cy", 1);
+        assertThat(countersOf(paused).find("Cy")).isEmpty();
+        awaitCount(switchTo(Stored.class), "Di", 1);
+    }
+
+    @Test
+    void workersThatAreDeletedDuringAPauseStayAwayButJobsReturn() {
+        countersOf(switchTo(Stored.class)).call("Eve", new Add(1));
+        switchTo(OtherStored.class);
+        new JdbcTemplate(switchTo(InMemory.class).getBean(DataSource.class)).update("DELETE FROM dispatch_workers");
+        Objects.requireNonNull(cached.remove(OtherStored.class)).markApplicationContextDirty(null);
+
+        ApplicationContext context = switchTo(Stored.class);
+
+        assertThat(countersOf(context).find("Eve")).isEmpty();
+        awaitRuns(context);
+    }
+
+    @Test
+    void memberOfAClusterTakesTurnsDuringAPause() {
+        try (var cluster = new CounterApplication.Cluster()) {
+            ConfigurableApplicationContext member = cluster.start();
+            member.pause();
+
+            addOnCommit(member, "Fay");
+
+            awaitCount(member, "Fay", 1);
+        }
+    }
+
+    /** Does what Spring does between two test classes. */
+    private static ApplicationContext switchTo(Class<?> test) {
+        cached.values().forEach(TestContext::markApplicationContextUnused);
+        return cached.computeIfAbsent(test, type -> new TestContextManager(type).getTestContext())
+                .getApplicationContext();
+    }
+
+    private static void addOnCommit(ApplicationContext context, String name) {
+        transactionsOf(context)
+                .executeWithoutResult(status -> countersOf(context).onCommit().send(name, new Add(1)));
+    }
+
+    private static void awaitCount(ApplicationContext context, String name, int count) {
+        await().untilAsserted(() ->
+                assertThat(countersOf(context).find(name).map(Status::state)).contains(count));
+    }
+
+    private static int runsOf(ApplicationContext context) {
+        return context.getBean(Ticker.class).runs.get();
+    }
+
+    private static void awaitRuns(ApplicationContext context) {
+        int before = runsOf(context);
+        await().until(() -> runsOf(context) > before + 3);
+    }
+}
