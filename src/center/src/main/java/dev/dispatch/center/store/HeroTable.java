@@ -74,6 +74,7 @@ class HeroTable implements StoreTable {
     private final boolean resumes;
     private final ApplicationEventPublisher events;
 
+    /** Null during a cold start, until the first center is about to load heroes. */
     private @Nullable Run run;
 
     /** All runs that the store had at the last heartbeat. */
@@ -113,19 +114,36 @@ class HeroTable implements StoreTable {
         return database.database();
     }
 
-    /** Joins the run of the other centers, or begins a new one after a cold start. */
+    /** Joins the run of the other centers. In a cold start, it only checks that the store accepts this center. */
     @Override
     public void open() {
-        try {
-            if (run == null) {
+        if (run == null) {
+            reportingRefusal(() -> {
                 database.migrate();
-                // After a long outage of the store, its last sign of life is old although the cluster is up
-                Integer present = numberAtOtherCenters();
-                run = present != null
-                        ? join(present)
-                        : database.runs()
-                                .open(clock::millis, rules, rosters.all().size(), resumes, settings.acceptRules());
-            }
+                if (!joinOtherCenters()) {
+                    database.runs().check(rules, rosters.all().size(), settings.acceptRules());
+                }
+            });
+        }
+    }
+
+    /** Begins the run at its first use, which ends the outage. So the heroes do not catch up the time of a slow start. */
+    private Run run() {
+        if (run == null) {
+            reportingRefusal(() -> {
+                if (!joinOtherCenters()) {
+                    run = database.runs()
+                            .open(clock::millis, rules, rosters.all().size(), resumes, settings.acceptRules());
+                }
+            });
+            known = database.runs().all();
+        }
+        return Objects.requireNonNull(run);
+    }
+
+    private void reportingRefusal(Runnable step) {
+        try {
+            step.run();
         } catch (StoreException e) {
             if (e.isPermanent()) {
                 onRefusal.accept(String.valueOf(e.getMessage()));
@@ -134,8 +152,13 @@ class HeroTable implements StoreTable {
         }
     }
 
-    private Run run() {
-        return Objects.requireNonNull(run);
+    /** Asks the centers, because after a long outage of the store, its last heartbeat is old although the cluster is up. */
+    private boolean joinOtherCenters() {
+        Integer present = numberAtOtherCenters();
+        if (present != null) {
+            run = join(present);
+        }
+        return present != null;
     }
 
     private Run join(int number) {
@@ -187,14 +210,15 @@ class HeroTable implements StoreTable {
      */
     private void heartbeat() {
         database.migrate();
+        Run present = run();
         List<Run> all = database.runs().all();
-        if (all.stream().noneMatch(run()::isSame)) {
+        if (all.stream().noneMatch(present::isSame)) {
             restore(all);
             all = database.runs().all();
         }
         known = all;
         Run latest = all.get(all.size() - 1);
-        if (latest.number() > run().number()) {
+        if (latest.number() > present.number()) {
             run = latest;
             announced = false;
         }
@@ -217,6 +241,9 @@ class HeroTable implements StoreTable {
     /** Refreshes each roster once in the time of a thousand turns, at different times for most rosters. */
     @Override
     public Set<RosterId> maintain(Set<RosterId> loaded, long now) {
+        if (run == null && loaded.isEmpty() && numberAtOtherCenters() == null) {
+            return Set.of(); // the outage goes on
+        }
         heartbeat();
         if (loaded.isEmpty()) {
             announced = false; // the number is gone if all active centers are lost while this one is drained

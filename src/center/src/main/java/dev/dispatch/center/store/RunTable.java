@@ -25,6 +25,24 @@ final class RunTable {
     }
 
     /**
+     * Checks that {@link #open} would accept this center. Changes nothing.
+     *
+     * @throws StoreException permanent if {@code open} would refuse the center, or if the file is damaged
+     */
+    void check(TurnRules rules, int partitions, boolean acceptRules) {
+        database.requireUndamaged(null);
+        List<Run> runs = all();
+        if (runs.isEmpty()) {
+            return;
+        }
+        Run latest = runs.get(runs.size() - 1);
+        requireCompatible(latest, rules, partitions, acceptRules);
+        // Only a real write finds a full disk, and SQLite skips an update that changes nothing
+        String move = "UPDATE runs SET last_alive_at = last_alive_at + ? WHERE number = ?";
+        database.write(jdbc -> jdbc.update(move, 1, latest.number()) + jdbc.update(move, -1, latest.number()));
+    }
+
+    /**
      * Joins the latest run if a center was alive in it within the last 10 s, else starts a new one. All centers of a cold start
      * get the same run.
      *
@@ -34,10 +52,9 @@ final class RunTable {
      * @param resume whether time stood still while no center was up, so that deadlines move by that time; if not, they move only
      *     back with a clock that went back
      * @param acceptRules whether the rules may differ from those of the latest run; a new run starts then
-     * @throws StoreException permanent if the rules differ and are not accepted, if the number of rosters differs, or if the file is damaged
+     * @throws StoreException permanent if the rules differ and are not accepted, or if the number of rosters differs
      */
     Run open(LongSupplier clock, TurnRules rules, int partitions, boolean resume, boolean acceptRules) {
-        database.requireUndamaged(null);
         return database.write(jdbc -> {
             // Other centers that open a run wait here for the end of this transaction
             jdbc.update("UPDATE cluster SET name = name");
@@ -47,21 +64,9 @@ final class RunTable {
                 return insert(jdbc, new Run(1, now, now, 0, partitions, rules));
             }
             Run latest = runs.get(runs.size() - 1);
-            String differences = RULES.differences("DISPATCH_HERO", rules, latest.rules());
-            if (!differences.isEmpty() && !acceptRules) {
-                throw new StoreException(
-                        "%s, but the heroes in %s have lived by other rules; set them back, or set DISPATCH_STORE_ACCEPT_RULES=true to go on by the new ones"
-                                .formatted(differences, database.place),
-                        true);
-            }
-            if (latest.partitions() != partitions) {
-                throw new StoreException(
-                        "%s has %d rosters, but this version needs %d; start the version that wrote it"
-                                .formatted(database.place, latest.partitions(), partitions),
-                        true);
-            }
+            requireCompatible(latest, rules, partitions, acceptRules);
             long outage = now - latest.lastAliveAt();
-            if (differences.isEmpty() && Math.abs(outage) <= ALIVE_MILLIS) {
+            if (differences(rules, latest).isEmpty() && Math.abs(outage) <= ALIVE_MILLIS) {
                 // before a center that waits for the store begins another run
                 recordHeartbeat(jdbc, latest.number(), now);
                 return latest;
@@ -69,6 +74,26 @@ final class RunTable {
             long shift = rules.roundDown(resume ? outage : Math.min(0, outage));
             return insert(jdbc, new Run(latest.number() + 1, now, now, shift, partitions, rules));
         });
+    }
+
+    private void requireCompatible(Run latest, TurnRules rules, int partitions, boolean acceptRules) {
+        String differences = differences(rules, latest);
+        if (!differences.isEmpty() && !acceptRules) {
+            throw new StoreException(
+                    "%s, but the heroes in %s have lived by other rules; set them back, or set DISPATCH_STORE_ACCEPT_RULES=true to go on by the new ones"
+                            .formatted(differences, database.place),
+                    true);
+        }
+        if (latest.partitions() != partitions) {
+            throw new StoreException(
+                    "%s has %d rosters, but this version needs %d; start the version that wrote it"
+                            .formatted(database.place, latest.partitions(), partitions),
+                    true);
+        }
+    }
+
+    private static String differences(TurnRules rules, Run run) {
+        return RULES.differences("DISPATCH_HERO", rules, run.rules());
     }
 
     private Run insert(JdbcTemplate jdbc, Run run) {

@@ -61,7 +61,7 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
     public void afterPropertiesSet() {
         if (rosters.areStored()) {
             loop.open();
-            loop.start(); // a cluster without a heartbeat for 10 s counts as stopped, and a start can take longer
+            loop.start(); // its heartbeat keeps the run alive if the other centers stop during this start
         } else if (settings.type() == null) {
             log.warn("Heroes are lost when the last center stops: set DISPATCH_STORE_URL to a PostgreSQL database, or "
                     + "DISPATCH_STORE=none if that is intended");

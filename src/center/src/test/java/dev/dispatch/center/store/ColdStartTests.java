@@ -27,6 +27,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -106,6 +107,31 @@ class ColdStartTests {
         awaitHeroes(earlier, after, Duration.ofHours(-2));
         earlier.enlist("Batman");
         RunningStore.awaitSaved(cluster);
+    }
+
+    /** Lets a minute pass after the store is opened, and before the center gets its rosters. */
+    record SlowStart(TestCluster cluster) implements SmartInitializingSingleton {
+        @Override
+        public void afterSingletonsInstantiated() {
+            cluster.pass(Duration.ofMinutes(1));
+        }
+    }
+
+    @Test
+    void timeStandsStillDuringASlowStart() {
+        TestCenter gotham = cluster.start("Gotham");
+        gotham.heroes().enlist(30);
+        Map<String, WorkerSnapshot> before = gotham.workers();
+        long stoppedAt = cluster.now();
+
+        for (Duration untilNextStart : List.of(Duration.ofHours(1), Duration.ofSeconds(4))) {
+            RunningStore.awaitSaved(cluster);
+            gotham.leave();
+            cluster.pass(untilNextStart);
+            gotham = cluster.startWith("Gotham", "spring.main.sources=" + SlowStart.class.getName());
+
+            awaitHeroes(gotham, before, Duration.ofMillis(cluster.now() - stoppedAt));
+        }
     }
 
     @Test

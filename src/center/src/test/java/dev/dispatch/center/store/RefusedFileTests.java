@@ -68,7 +68,7 @@ class RefusedFileTests {
         try (ConnectionPool pool = ConnectionPool.sqlite(file)) {
             HeroDatabase database = database(pool, file);
             database.migrate();
-            database.runs().open(() -> 5_000, RULES, 1, true, false);
+            database.runs().check(RULES, 1, false);
         }
     }
 
