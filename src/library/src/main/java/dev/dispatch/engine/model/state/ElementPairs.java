@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
 final class ElementPairs {
     static final int NONE = -1;
 
-    /** As the naming strategies spell it. */
+    /** The name {@code id}, as the naming strategies spell it. */
     private static final List<String> ID = List.of("id", "Id", "ID");
 
     private final JsonNode left;
@@ -45,11 +45,12 @@ final class ElementPairs {
         return indexes;
     }
 
+    /** An own id never equals a wrapped one, because an element with a single field only looks like a wrapper. */
     static @Nullable String idOf(JsonNode element) {
         JsonNode fields = fieldsOf(element);
         for (String name : ID) {
             if (fields.hasNonNull(name)) {
-                return JsonTrees.text(fields.get(name));
+                return (element.has(name) ? "own:" : "wrapped:") + JsonTrees.text(fields.get(name));
             }
         }
         return null;

@@ -4,15 +4,16 @@ import static dev.dispatch.engine.model.state.ElementPairs.NONE;
 
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -22,7 +23,7 @@ import tools.jackson.databind.JsonNode;
  * <ol>
  *   <li>The same {@code id}. No later sign pairs different ids.
  *   <li>The element is unchanged.
- *   <li>The same key, which is a unique {@code sku}, {@code name} or field such as {@code orderId}.
+ *   <li>The same key, which is a unique field such as {@code sku} or {@code orderId}; see {@link #findKey}.
  *   <li>The same position, if a list keeps its size and no paired element has moved.
  *   <li>Otherwise the same unique text. That is weak, because a status can pass from one element to another. Counts and
  *       amounts do so even more often, and never show a move.
@@ -30,7 +31,7 @@ import tools.jackson.databind.JsonNode;
  * </ol>
  */
 final class ElementSuccessors {
-    private static final Pattern KEY = Pattern.compile(".*Id|(?i:name|.*[-_.]id)");
+    private static final Pattern KEY = Pattern.compile(".*Id|(?i:name|title|email|url|uuid|key|.*[-_.]id)");
 
     /** A field whose values are unique in both arrays, with the former and the next index of each value that stays. */
     private record UniqueField(String name, boolean isText, Map<Integer, Integer> indexes) {
@@ -78,14 +79,7 @@ final class ElementSuccessors {
 
     private void pairChanged() {
         List<UniqueField> fields = uniqueFields();
-        UniqueField key = fields.stream()
-                // A text that stays in each place shows that a field such as assigneeId has passed to another element
-                .filter(field -> field.isSku()
-                        || (field.isText() && staysInPlace(field))
-                        || (KEY.matcher(field.name()).matches()
-                                && !field.indexes().isEmpty()))
-                .min(Comparator.comparingInt(field -> field.isSku() ? 0 : staysInPlace(field) ? 1 : 2))
-                .orElse(null);
+        UniqueField key = findKey(fields);
         if (key != null) {
             key.indexes().forEach(this::pair);
         }
@@ -102,6 +96,29 @@ final class ElementSuccessors {
         }
     }
 
+    /**
+     * Prefers {@code sku}, then a text that shows that no element has moved, and then the first field that may be a key.
+     * So the shifts of a week are known by their days, even if they swap their {@code nurseId}.
+     */
+    private @Nullable UniqueField findKey(List<UniqueField> fields) {
+        return Stream.<Predicate<UniqueField>>of(
+                        UniqueField::isSku, field -> field.isText() && isUnchanged(field), this::mayBeKey)
+                .flatMap(rule -> fields.stream().filter(rule))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private boolean mayBeKey(UniqueField field) {
+        return (KEY.matcher(field.name()).matches() && !field.indexes().isEmpty())
+                || isUnchanged(field)
+                // A single text proves nothing, because a new first element often has the status of the former one
+                || (field.isText() && known.size() > 1 && staysInPlace(field));
+    }
+
+    private boolean isUnchanged(UniqueField field) {
+        return known.size() == next.size() && staysInPlace(field);
+    }
+
     private boolean staysInPlace(UniqueField field) {
         return IntStream.range(0, known.size())
                 .allMatch(index -> field.indexes().getOrDefault(index, NONE) == index);
@@ -113,7 +130,7 @@ final class ElementSuccessors {
         Map<Integer, Integer> backward = new HashMap<>();
         for (UniqueField field : fields) {
             // A set has no positions, but a number that stays in each place also shows that nothing has moved
-            if (field.isText() || (known.size() == next.size() && staysInPlace(field))) {
+            if (field.isText() || isUnchanged(field)) {
                 field.indexes().forEach((former, index) -> {
                     forward.merge(former, index, ElementSuccessors::agreed);
                     backward.merge(index, former, ElementSuccessors::agreed);

@@ -27,7 +27,7 @@ class GeneratedChangesTests {
 
     record WithSku(String status, int amount, String sku) {}
 
-    record WithTitle(String title, String status, int amount) {}
+    record WithText(String subject, String status, int amount) {}
 
     record Anonymous(String status, int amount) {}
 
@@ -37,7 +37,7 @@ class GeneratedChangesTests {
             return switch (key) {
                 case "id" -> new WithId(status, amount, owner);
                 case "sku" -> new WithSku(status, amount, "s" + owner);
-                case "text" -> new WithTitle("t" + owner, status, amount);
+                case "text" -> new WithText("t" + owner, status, amount);
                 default -> new Anonymous(status, amount);
             };
         }

@@ -302,10 +302,56 @@ class UnknownFieldsTests {
 
     @Test
     void changedElementThatMovesToTheEndIsKnownByItsText() {
-        record Page(String url, int tries) {}
-        assertThat(turn(Page[].class, "[{'url':'a','tries':0,'x':1},{'url':'b','tries':0,'x':2}]", any ->
+        record Page(String path, int tries) {}
+        assertThat(turn(Page[].class, "[{'path':'a','tries':0,'x':1},{'path':'b','tries':0,'x':2}]", any ->
                         new Page[] {new Page("b", 0), new Page("a", 1)}))
                 .containsSubsequence("'b'", "'x':2", "'a'", "'x':1");
+    }
+
+    @Test
+    void numberedElementsThatSwapAReferenceKeepTheirFields() {
+        record Seat(int number, int guestId) {}
+        assertThat(turn(Seat[].class, "[{'number':1,'guestId':7,'x':1},{'number':2,'guestId':8,'x':2}]", any ->
+                        new Seat[] {new Seat(1, 8), new Seat(2, 7)}))
+                .contains("'guestId':8,'x':1", "'guestId':7,'x':2");
+    }
+
+    @Test
+    void renumberedElementsAreKnownByTheirKey() {
+        record Track(int songId, int position) {}
+        assertThat(turn(Track[].class, "[{'songId':7,'position':1,'x':1},{'songId':8,'position':2,'x':2}]", any ->
+                        new Track[] {new Track(8, 1), new Track(7, 2)}))
+                .contains("'position':1,'x':2", "'position':2,'x':1");
+    }
+
+    @Test
+    void newFirstElementInheritsNothingByItsStatus() {
+        record Purchase(int orderId, String status) {}
+        assertThat(turn(Purchase[].class, "[{'orderId':1,'status':'NEW','x':1}]", any ->
+                        new Purchase[] {new Purchase(2, "NEW"), new Purchase(1, "PAID")}))
+                .contains("'NEW'}", "'PAID','x':1}");
+    }
+
+    @Test
+    void titleOrEmailIsAKey() {
+        record Chore(String title, String status) {}
+        assertThat(turn(
+                        Chore[].class,
+                        "[{'title':'a','status':'ACTIVE','x':1},{'title':'b','status':'WAITING','x':2}]",
+                        any -> new Chore[] {new Chore("b", "ACTIVE")}))
+                .contains("'x':2");
+
+        record Player(String email, int score) {}
+        assertThat(turn(Player[].class, "[{'email':'a','score':2,'x':1},{'email':'b','score':1,'x':2}]", any ->
+                        new Player[] {new Player("b", 4), new Player("a", 3)}))
+                .containsSubsequence("'b'", "'x':2", "'a'", "'x':1");
+    }
+
+    @Test
+    void unknownIdIsNotMistakenForANestedOne() {
+        record Line(Item item) {}
+        String stored = "[{'item':{'id':2},'id':1},{'item':{'id':1},'id':2}]";
+        assertThat(turn(Line[].class, stored, lines -> lines)).isEqualTo(stored);
     }
 
     @Test
