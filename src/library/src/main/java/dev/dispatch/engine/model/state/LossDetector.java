@@ -1,6 +1,7 @@
 package dev.dispatch.engine.model.state;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.math.BigInteger;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -90,7 +91,7 @@ final class LossDetector extends ValueDeserializerModifier {
             ValueDeserializer<?> deserializer) {
         Class<?> element = type.getContentType().getRawClass();
         return deserializer instanceof PrimitiveArrayDeserializers
-                ? new CheckedArray(deserializer, checked(element, NumberDeserializers.find(element)))
+                ? new CheckedArray(deserializer, checked(element, NumberDeserializers.find(element)), true)
                 : deserializer;
     }
 
@@ -231,14 +232,27 @@ final class LossDetector extends ValueDeserializerModifier {
     private static final class CheckedArray extends DelegatingDeserializer {
         private final ValueDeserializer<?> element;
 
-        CheckedArray(ValueDeserializer<?> standard, ValueDeserializer<?> element) {
+        /** False if the application has declared what a null element means. */
+        private final boolean checksNull;
+
+        CheckedArray(ValueDeserializer<?> standard, ValueDeserializer<?> element, boolean checksNull) {
             super(standard);
             this.element = element;
+            this.checksNull = checksNull;
         }
 
         @Override
         protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> standard) {
-            return new CheckedArray(standard, element);
+            return new CheckedArray(standard, element, checksNull);
+        }
+
+        @Override
+        public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+            Nulls nulls = findContentNullStyle(context, property);
+            return new CheckedArray(
+                    _delegatee.createContextual(context, property),
+                    element,
+                    nulls != Nulls.SKIP && nulls != Nulls.AS_EMPTY);
         }
 
         @Override
@@ -247,7 +261,7 @@ final class LossDetector extends ValueDeserializerModifier {
                 @Override
                 public JsonToken nextToken() {
                     JsonToken token = json.nextToken();
-                    if (token.isScalarValue()) {
+                    if (token.isScalarValue() && (checksNull || token != JsonToken.VALUE_NULL)) {
                         var unused = token == JsonToken.VALUE_NULL
                                 ? element.getNullValue(context)
                                 : element.deserialize(json, context);

@@ -12,6 +12,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import dev.dispatch.engine.model.state.StateCodec.Decoded;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -156,5 +158,18 @@ class DeclaredDefaultsTests {
     @Test
     void annotationWithoutItsFeatureGivesNoDefault() {
         assertThatIllegalStateException().isThrownBy(() -> codec(Plan.class).read(json("'GOLD'")));
+    }
+
+    @Test
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    void arrayOfPrimitivesTreatsNullAsDeclared() {
+        record Samples(
+                @JsonSetter(contentNulls = Nulls.SKIP) int[] skipped,
+                @JsonSetter(contentNulls = Nulls.AS_EMPTY) int[] zeroed) {}
+        Samples samples = codec(Samples.class)
+                .read(json("{'skipped':[1,null],'zeroed':[1,null]}"))
+                .state();
+        assertThat(samples.skipped()).containsExactly(1);
+        assertThat(samples.zeroed()).containsExactly(1, 0);
     }
 }
