@@ -230,6 +230,33 @@ class MessageCodecTests {
         assertThat(sent(Snooze.class, new Snooze(Map.of("days", 30))).period).hasDays(30);
     }
 
+    /** Loses its days without the getter, and gets other cents with it. */
+    static class Rental {
+        public final int cents;
+        final transient int length;
+
+        Rental(int cents, int days) {
+            this.cents = cents;
+            this.length = days;
+        }
+
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        Rental(Map<String, Integer> fields) {
+            this(fields.getOrDefault("cents", 0) * fields.getOrDefault("days", 1), fields.getOrDefault("days", 1));
+        }
+
+        public int getDays() {
+            return length;
+        }
+    }
+
+    @Test
+    void messageThatChangesBothWithAndWithoutItsGettersIsRefused() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> sent(Rental.class, new Rental(100, 30)))
+                .withMessageContainingAll("Cannot keep the message Rental", "cents would come back as");
+    }
+
     record Share(int parts, @JsonIgnore int total) {
         public int getEach() {
             return total / parts;
