@@ -19,7 +19,7 @@ package dev.dispatch.worker;
  * </ul>
  *
  * <p>To convert such values on purpose, give the field a converter or a deserializer with {@code @JsonDeserialize}.
- * A state also gets the {@linkplain Worker defaults that the mapper declares}.
+ * The mapper can also {@linkplain Worker declare defaults} for unknown enum constants, and for null in a primitive.
  */
 public final class UnreadableStateException extends IllegalStateException {
     private final String name;

@@ -48,14 +48,17 @@ package dev.dispatch.worker;
  * <ol>
  *   <li>The same {@code id}. An element with another {@code id} inherits nothing.
  *   <li>The element is unchanged.
- *   <li>The same {@code sku}, {@code name}, or field such as {@code orderId}, if its values are unique in the collection.
+ *   <li>The same key. A key is a field whose values are unique in the collection: {@code sku}, {@code name},
+ *       {@code title}, {@code email}, {@code url}, {@code uuid}, {@code key}, or a field such as {@code orderId}.
+ *       Another unique field can take its place if all its values stay in their positions, like the days of a week.
  *   <li>The same position, if a list keeps its size and no recognized element has moved.
  *   <li>Otherwise the same unique text, if no other text disagrees.
- *   <li>It is the only change of a set.
+ *   <li>The element is the only one that has changed in a set.
  * </ol>
  *
  * <p>Any other element loses such fields, and the instance warns once. Without an {@code id}, a replaced element looks
- * like a changed one, and inherits them. A value that moves to another field or collection loses them.
+ * like a changed one, and inherits them. A value that moves to another field or collection loses them. An object in
+ * a field or in a map keeps them, even if its {@code id} changes.
  *
  * <p>An unknown enum constant is read as the {@code @JsonEnumDefaultValue}, if the mapper or the field enables
  * {@code READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE}. A primitive reads null as 0 or false, if the mapper disables

@@ -15,7 +15,7 @@ package dev.dispatch.worker;
  * events wait.
  *
  * @param name of the worker
- * @param attempts how many have failed, or have crashed, in a row
+ * @param attempts how many attempts have failed, or have crashed, in a row
  * @param failure why the last attempt failed
  */
 public record WorkerGaveUpEvent(String kind, String name, int attempts, String failure) {}

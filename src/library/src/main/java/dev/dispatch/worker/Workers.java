@@ -67,8 +67,9 @@ public interface Workers<S> {
      * <p>The outcome is as safe as any other change when this method returns, or throws a {@link MessageFailedException}.
      *
      * <p>A caller holds a connection in a read-only transaction, and with JPA's open-in-view. If such callers hold the whole
-     * pool while the kind waits for a connection, one of them gets a {@link WorkersUnavailableException} after a second.
-     * In the next ten seconds, a caller with the last connection is refused before its message is sent.
+     * pool while a turn of this kind waits for a connection, one caller gets a {@link WorkersUnavailableException} after
+     * a second. Its message may still be handled. For the next ten seconds, a caller that has taken the last connection
+     * is refused before its message is sent.
      *
      * <p>If the last state of an ended worker is no longer kept, a repeat returns the state from {@link Receiver#initial}, or
      * throws a {@link NoSuchElementException} if that state is null.
@@ -137,8 +138,8 @@ public interface Workers<S> {
      * @throws NoSuchElementException if there is no such worker
      * @throws UnreadableStateException if its state does not fit the type
      * @throws IllegalStateException if called from a turn while that worker is running: two turns could wait for each other
-     * @throws WorkersUnavailableException if waiting callers hold all connections of a pool while the kind waits for one;
-     *     see {@link #call}
+     * @throws WorkersUnavailableException if waiting callers hold all connections of a pool while a turn of this kind
+     *     waits for one; see {@link #call}
      */
     S update(String name, UnaryOperator<S> change);
 

@@ -56,7 +56,7 @@ public final class LostRowCheck {
         }
     }
 
-    /** Expects none of the rows that the store has had so far. */
+    /** Forgets the rows that the store has had so far, so that their absence does not count as a loss. */
     public void reset() {
         latest = null;
         canary = null;

@@ -288,7 +288,10 @@ final class WorkerLifecycle {
         changes.save(slot);
     }
 
-    /** Ends an attempt whose process was killed during its stop. The new version tells a lost run from a missed one. */
+    /**
+     * Ends an attempt whose process was killed during its stop. Unlike {@link #abandon}, it raises the version of the entry,
+     * so that a job can tell a lost run from a missed one.
+     */
     void lose(int slot, WorkerEntry entry, long now) {
         transition(Event.LOSE, slot, entry, afterLoss(entry, now).build(), workers.nextTurnAt[slot]);
         changes.save(slot);

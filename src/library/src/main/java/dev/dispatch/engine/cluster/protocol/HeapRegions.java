@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class HeapRegions {
     private static final int ARRAY_HEADER_BYTES = 16;
 
-    /** An array of which a region holds this many wastes less than the margin of the heap's limits. */
+    /** If so many arrays fit into a region, their waste is small enough to ignore. */
     private static final int MANY_ARRAYS = 8;
 
     private HeapRegions() {}

@@ -29,7 +29,7 @@ final class ComputedGetterFilter extends ValueSerializerModifier {
     /**
      * Whether a value arrives only if the getters are stored, for example because a builder takes it.
      *
-     * @param rewrite reads a message, and writes it with all its getters. No bytes mean that this has failed
+     * @param rewrite reads a message, and writes it with all its getters. Returns an empty array if that fails
      */
     static boolean losesData(byte[] whole, byte[] filtered, UnaryOperator<byte[]> rewrite) {
         if (whole.length == 0 || Arrays.equals(whole, filtered)) {

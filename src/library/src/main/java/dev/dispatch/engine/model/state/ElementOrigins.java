@@ -85,7 +85,7 @@ final class ElementOrigins {
         }
     }
 
-    /** If no element is missing, a leaf whose count has changed is unreliable, as is that of a stale computed getter. */
+    /** Joins the leaves that both arrays have. With equal sizes, their counts must match too, because a getter may be stale. */
     private String fingerprint(List<String> leaves, boolean keepsSize) {
         return leaves.stream()
                 .filter(leaf -> keepsSize

@@ -33,8 +33,8 @@ final class ExactMapper {
     private ExactMapper() {}
 
     /**
-     * With {@code readsDefaults}, the application's features count that read an unknown constant or a null primitive as a
-     * default. That suits a state, which keeps the stored value. A message is handled only once, so it waits instead.
+     * With {@code readsDefaults}, the mapper reads an unknown constant or a null primitive as a default, if the application
+     * has asked for that. This suits a state, which keeps the stored value. A message is handled only once, so it waits.
      */
     static ObjectMapper from(
             ObjectMapper application,

@@ -22,10 +22,10 @@ import tools.jackson.databind.ext.javatime.deser.LocalDateTimeDeserializer;
 import tools.jackson.databind.ext.javatime.deser.LocalTimeDeserializer;
 
 /**
- * Decides whether a time says all that its stored text or number says.
+ * Checks that a time has lost nothing of its stored text, and that a stored number was read in the right unit.
  *
  * @param isIso whether texts are in ISO 8601. In a pattern of the application, T and Z can be literals
- * @param zones the zones in which Jackson writes a {@code Date}. Their offsets are no data, unlike other offsets
+ * @param zones the zones in which Jackson writes a {@code Date}. An {@code Instant} may drop only their offsets
  */
 @SuppressWarnings("JavaUtilDate") // states may have them
 record ExactTimes(boolean isIso, List<TimeZone> zones) implements LossDetector.Rule {

@@ -200,7 +200,7 @@ public final class StateCodec<S> {
                 withGetters(() -> message), filtered, json -> withGetters(() -> parse(reader, json, new ReadReport())));
     }
 
-    /** Returns no bytes if a getter throws, which a getter may do as long as it is not stored. */
+    /** Returns an empty array if a getter throws. That is no error, because the message need not store that getter. */
     private byte[] withGetters(Supplier<S> message) {
         try {
             return JsonBuffers.write(exactWriter, message.get());

@@ -129,7 +129,7 @@ final class UnknownFields {
         }
     }
 
-    /** Splits an element that a set has merged, as far as restored values tell the parts from each other. */
+    /** A set merges elements whose constants are read as the same default. This method separates them again. */
     private List<JsonNode> carryOverFromEach(List<JsonNode> origins, JsonNode known, JsonNode next) {
         if (origins.size() == 1) {
             return List.of(carryOver(origins.get(0), known, next));

@@ -90,7 +90,7 @@ public final class Heartbeat {
         return hasSeenCrash;
     }
 
-    /** Whether all instances that the cluster has lost last had begun a graceful stop, as when a deploy kills them. */
+    /** Whether the most recently lost instances had all begun a graceful stop, as when a deploy kills them. */
     public boolean wasLastLossAStop() {
         return wasLastLossAStop;
     }
@@ -164,7 +164,7 @@ public final class Heartbeat {
                 competitors.aheadOf(mine));
     }
 
-    /** Survivors evict an instance, and load its rosters, long before its heartbeat times out. So both count. */
+    /** An evicted instance counts as lost too, because survivors load its rosters long before its heartbeat times out. */
     private void noteLosses(Collection<InstanceRow> rows, Set<UUID> dead, MemberList list) {
         MemberList before = latest().map(MembershipSnapshot::list).orElse(list);
         List<InstanceRow> lost = rows.stream()

@@ -25,7 +25,7 @@ public final class CallerLimit {
      * Creates the limit of a kind.
      *
      * @param borrowedPool the bean from which the store borrows its connections; null if there is none
-     * @param awaitsStore whether no call of this kind succeeds while the store is away
+     * @param awaitsStore whether each call of this kind needs the store
      */
     public CallerLimit(String kind, List<PoolGate> gates, @Nullable DataSource borrowedPool, boolean awaitsStore) {
         this.kind = kind;
