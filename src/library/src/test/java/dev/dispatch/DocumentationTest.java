@@ -245,6 +245,7 @@ class DocumentationTest {
                         "CHANGELOG.md",
                         "examples/site-watch/README.md",
                         "examples/billing/README.md",
+                        "examples/patterns/README.md",
                         ".github/PULL_REQUEST_TEMPLATE.md")
                 .map(name -> read(ROOT.resolve(name)));
         return Stream.concat(others, pages());

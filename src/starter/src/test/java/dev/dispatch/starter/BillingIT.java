@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import dev.dispatch.testing.NeedsNetworks;
 import dev.dispatch.testing.Nightly;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.util.FileSystemUtils;
 
 /**
  * Runs the billing example through faults, with the jar that users get. No expected balance comes from a worker: the payments are those that the
@@ -45,13 +43,9 @@ class BillingIT {
 
     BillingIT() throws IOException {}
 
-    /** Also runs the example's own tests. */
     @BeforeAll
     static void build() throws IOException, InterruptedException {
-        Path copy = folder.resolve("billing");
-        FileSystemUtils.copyRecursively(Path.of("examples/billing/src"), copy.resolve("src"));
-        Files.copy(Path.of("examples/billing/pom.xml"), copy.resolve("pom.xml"));
-        Maven.withThisBuild(folder.resolve("repository")).run(copy, "package");
+        Maven.packageExample("billing", folder);
     }
 
     @Test

@@ -101,9 +101,22 @@ class ExampleScriptIT {
     }
 
     @Test
+    void patternsHaveWorkOfEachKind() throws Exception {
+        Program script = start("patterns");
+        List<ProcessHandle> instances = awaitInstances(script);
+
+        for (String kind : List.of("tenants", "batches", "trips", "reminders", "audits")) {
+            eventually(() -> assertThat(get("/dispatch/api/workers/" + kind).<List<Integer>>read("$.content[*].turns"))
+                    .as(kind)
+                    .anyMatch(turns -> turns > 0));
+        }
+        stop(script, instances);
+    }
+
+    @Test
     void mistakesGetOneLine() throws Exception {
         assertThat(start("shop").awaitExit(1))
-                .isEqualTo("dispatch: there is no example shop; choose billing or site-watch\n");
+                .isEqualTo("dispatch: there is no example shop; choose billing, patterns or site-watch\n");
         try (ServerSocket other = new ServerSocket(port + 1, 1, InetAddress.getLoopbackAddress())) {
             assertThat(start("billing").awaitExit(1))
                     .startsWith("dispatch: port %d is in use; ".formatted(other.getLocalPort()))

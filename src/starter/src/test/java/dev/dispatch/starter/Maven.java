@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.springframework.util.FileSystemUtils;
 
 /** Maven with a local repository of its own, which shares everything but Dispatch with the real one. */
 record Maven(Path repository) {
@@ -30,6 +31,14 @@ record Maven(Path repository) {
         maven.install("dispatch-spring-boot-starter", "jar", Host.JAR);
         maven.install("dispatch", "pom", Path.of("src/bundle/pom.xml"));
         return maven;
+    }
+
+    /** Copies an example into a folder, and builds the copy with the running build. Also runs its tests. */
+    static void packageExample(String name, Path folder) throws IOException, InterruptedException {
+        Path copy = folder.resolve(name);
+        FileSystemUtils.copyRecursively(Path.of("examples", name, "src"), copy.resolve("src"));
+        Files.copy(Path.of("examples", name, "pom.xml"), copy.resolve("pom.xml"));
+        withThisBuild(folder.resolve("repository")).run(copy, "package");
     }
 
     private static void linkAllBut(String name, Path real, Path folder) throws IOException {

@@ -1,0 +1,133 @@
+package com.example.patterns;
+
+import dev.dispatch.worker.Kind;
+import dev.dispatch.worker.Receiver;
+import dev.dispatch.worker.Schedule;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.Workers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.UUID;
+import org.springframework.stereotype.Component;
+import org.springframework.util.Assert;
+
+/**
+ * Fan-out and join: a batch mails each of its recipients, and then reports which mails have failed. Only a window of
+ * mails is enlisted at a time, which bounds the state, the mailbox and the checks of the batch.
+ */
+@Component
+@Kind("batches")
+class BatchJoin implements Receiver<BatchJoin.Batch, BatchJoin.Result> {
+    private static final int WINDOW = 100;
+    private static final int ATTEMPTS = 3;
+
+    interface Mailer {
+        void mail(String batch, int recipient, String idempotencyKey) throws Exception;
+
+        void report(String batch, BitSet failedRecipients, String idempotencyKey) throws Exception;
+    }
+
+    /** Recipients are numbered from 0. The id tells this batch from a terminated one with the same name. */
+    record Batch(UUID id, int size, int ended, boolean reported, List<Integer> open, byte[] failedBits) {
+        static Batch of(int size) {
+            Assert.isTrue(size >= 0 && size <= 100_000, "A batch has 0 to 100,000 recipients");
+            return new Batch(UUID.randomUUID(), size, 0, false, List.of(), new byte[0]);
+        }
+    }
+
+    record Mail(String batch, UUID batchId, int recipient, boolean standIn) {
+        String name() {
+            return batchId + " " + recipient;
+        }
+    }
+
+    record Result(UUID batchId, int recipient, boolean failed) implements WorkerMessage<Batch> {}
+
+    private final Workers<Mail> mails;
+    private final Mailer mailer;
+
+    BatchJoin(Workers<Mail> mails, Mailer mailer) {
+        this.mails = mails;
+        this.mailer = mailer;
+    }
+
+    @Override
+    public Batch receive(Batch batch, Result result, Turn turn) {
+        List<Integer> open = new ArrayList<>(batch.open());
+        if (!result.batchId().equals(batch.id()) || !open.remove(Integer.valueOf(result.recipient()))) {
+            return batch; // only the first result of each of its own mails counts
+        }
+        BitSet failed = BitSet.valueOf(batch.failedBits());
+        failed.set(result.recipient(), result.failed());
+        return fanOut(new Batch(batch.id(), batch.size(), batch.ended() + 1, false, open, failed.toByteArray()), turn);
+    }
+
+    @Override
+    public Batch turn(Batch batch, Turn turn) throws Exception {
+        if (batch.ended() < batch.size()) {
+            batch.open().forEach(recipient -> replaceIfLost(new Mail(turn.name(), batch.id(), recipient, true), turn));
+            return fanOut(batch, turn);
+        }
+        if (!batch.reported()) {
+            mailer.report(
+                    turn.name(), BitSet.valueOf(batch.failedBits()), batch.id().toString());
+        }
+        return new Batch(batch.id(), batch.size(), batch.ended(), true, List.of(), batch.failedBits());
+    }
+
+    @Override
+    public Schedule schedule(Batch batch) {
+        return batch.ended() < batch.size() ? Schedule.every(Duration.ofSeconds(10)) : Schedule.once();
+    }
+
+    private Batch fanOut(Batch batch, Turn turn) {
+        List<Integer> open = new ArrayList<>(batch.open());
+        for (int next = batch.ended() + open.size(); next < batch.size() && open.size() < WINDOW; next++) {
+            Mail mail = new Mail(turn.name(), batch.id(), next, false);
+            mails.afterTurn(turn).enlist(mail.name(), mail);
+            open.add(next);
+        }
+        return new Batch(batch.id(), batch.size(), batch.ended(), false, open, batch.failedBits());
+    }
+
+    /**
+     * Enlists a stand-in, which only reports a failure. That is harmless if the mail is not enlisted yet, or has just
+     * ended: changes of one name keep their order, so the name is taken, or the real result comes first.
+     */
+    private void replaceIfLost(Mail standIn, Turn turn) {
+        Status<Mail> mail = mails.find(standIn.name()).orElse(null);
+        if (mail == null) {
+            mails.afterTurn(turn).enlist(standIn.name(), standIn);
+        } else if (mail.paused() && mail.lastFailure() != null) {
+            mails.afterTurn(turn).terminate(standIn.name()); // it has given up, or keeps crashing its instance
+        }
+    }
+
+    @Component
+    @Kind("mails")
+    static class MailWorker implements Worker<Mail> {
+        private final Workers<Batch> batches;
+        private final Mailer mailer;
+
+        MailWorker(Workers<Batch> batches, Mailer mailer) {
+            this.batches = batches;
+            this.mailer = mailer;
+        }
+
+        @Override
+        public Mail turn(Mail mail, Turn turn) throws Exception {
+            boolean failed = mail.standIn() || turn.attempt() > ATTEMPTS;
+            if (!failed) {
+                mailer.mail(mail.batch(), mail.recipient(), turn.name());
+            }
+            batches.afterTurn(turn).send(mail.batch(), new Result(mail.batchId(), mail.recipient(), failed));
+            turn.finish();
+            return mail;
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package com.example.patterns;
+
+import dev.dispatch.worker.Kind;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Worker;
+import java.time.Duration;
+import org.springframework.stereotype.Component;
+import org.springframework.util.Assert;
+
+/**
+ * A long job in steps: an audit adds up a ledger, one page in each turn. The state is its progress, and at the end its
+ * result.
+ *
+ * <p>Needs {@code dispatch.workers.audits.await-store=true}, so that even a crash of all instances repeats at most one
+ * page.
+ */
+@Component
+@Kind("audits")
+class LongJob implements Worker<LongJob.Audit> {
+    interface Ledger {
+        long centsOnPage(String audit, int page) throws Exception;
+    }
+
+    record Audit(int pages, int pagesDone, long cents) {
+        static Audit of(int pages) {
+            Assert.isTrue(pages >= 0, "The number of pages must not be negative");
+            return new Audit(pages, 0, 0);
+        }
+
+        boolean done() {
+            return pagesDone >= pages;
+        }
+    }
+
+    private final Ledger ledger;
+
+    LongJob(Ledger ledger) {
+        this.ledger = ledger;
+    }
+
+    @Override
+    public Audit turn(Audit audit, Turn turn) throws Exception {
+        if (audit.done()) {
+            return audit; // without finish(), the worker stays, and find returns the result
+        }
+        long cents = ledger.centsOnPage(turn.name(), audit.pagesDone());
+        turn.next(Duration.ZERO);
+        return new Audit(audit.pages(), audit.pagesDone() + 1, Math.addExact(audit.cents(), cents));
+    }
+}

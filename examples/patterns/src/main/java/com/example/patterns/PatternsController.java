@@ -1,0 +1,119 @@
+package com.example.patterns;
+
+import com.example.patterns.BatchJoin.Batch;
+import com.example.patterns.DelayedMessage.Reminder;
+import com.example.patterns.LongJob.Audit;
+import com.example.patterns.TenantLimit.Tenant;
+import com.example.patterns.TripSaga.Trip;
+import dev.dispatch.worker.MailboxFullException;
+import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.OffsetDateTime;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.ProblemDetail;
+import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
+import org.springframework.web.server.ResponseStatusException;
+
+/** Starts each pattern, and reads its state. It is safe to repeat a request. */
+@RestController
+class PatternsController {
+    private final Workers<Tenant> tenants;
+    private final Workers<Batch> batches;
+    private final Workers<Trip> trips;
+    private final Workers<Reminder> reminders;
+    private final Workers<Audit> audits;
+
+    PatternsController(
+            Workers<Tenant> tenants,
+            Workers<Batch> batches,
+            Workers<Trip> trips,
+            Workers<Reminder> reminders,
+            Workers<Audit> audits) {
+        this.tenants = tenants;
+        this.batches = batches;
+        this.trips = trips;
+        this.reminders = reminders;
+        this.audits = audits;
+    }
+
+    @PostMapping("/tenants/{name}/exports")
+    void export(@PathVariable String name, @RequestParam String id, @RequestParam String report) {
+        tenants.send(name, new TenantLimit.Request(id, report));
+    }
+
+    @PostMapping("/batches/{name}")
+    void mail(@PathVariable String name, @RequestParam int size) {
+        enlist(batches, name, Batch.of(size));
+    }
+
+    @PostMapping("/trips/{name}")
+    void book(@PathVariable String name, @RequestParam String destination) {
+        enlist(trips, name, Trip.to(destination));
+    }
+
+    @PostMapping("/reminders/{name}")
+    void remind(
+            @PathVariable String name,
+            @RequestParam String user,
+            @RequestParam String text,
+            @RequestParam OffsetDateTime at) {
+        enlist(reminders, name, Reminder.of(user, text, at.toInstant()));
+    }
+
+    @PostMapping("/reminders/{name}/move")
+    Reminder move(@PathVariable String name, @RequestParam OffsetDateTime to) {
+        return reminders.call(name, new DelayedMessage.Move(to.toInstant()));
+    }
+
+    @PostMapping("/reminders/{name}/cancel")
+    Reminder cancel(@PathVariable String name) {
+        return reminders.call(name, new DelayedMessage.Cancel());
+    }
+
+    @PostMapping("/audits/{name}")
+    void audit(@PathVariable String name, @RequestParam int pages) {
+        enlist(audits, name, Audit.of(pages));
+    }
+
+    @GetMapping("/{kind:tenants|batches|trips|reminders|audits}/{name}")
+    Object find(@PathVariable String kind, @PathVariable String name) {
+        Map<String, Workers<?>> kinds = Map.of(
+                "tenants", tenants, "batches", batches, "trips", trips, "reminders", reminders, "audits", audits);
+        return kinds.get(kind).find(name).orElseThrow().state();
+    }
+
+    private static <S> void enlist(Workers<S> workers, String name, S state) {
+        if (!workers.enlist(name, state)) {
+            throw new ResponseStatusException(HttpStatus.CONFLICT, name + " already exists");
+        }
+    }
+
+    @ExceptionHandler(NoSuchElementException.class)
+    ProblemDetail notFound() {
+        return ProblemDetail.forStatusAndDetail(HttpStatus.NOT_FOUND, "No worker has this name");
+    }
+
+    @ExceptionHandler
+    ProblemDetail invalid(IllegalArgumentException e) {
+        return ProblemDetail.forStatusAndDetail(HttpStatus.BAD_REQUEST, e.getMessage());
+    }
+
+    @ExceptionHandler
+    ProblemDetail unreadable(MethodArgumentTypeMismatchException e) {
+        return ProblemDetail.forStatusAndDetail(
+                HttpStatus.BAD_REQUEST, "Invalid value for '%s': %s".formatted(e.getName(), e.getValue()));
+    }
+
+    @ExceptionHandler({MailboxFullException.class, WorkersUnavailableException.class})
+    ProblemDetail retryLater(RuntimeException e) {
+        return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, e.getMessage());
+    }
+}

@@ -1,0 +1,214 @@
+package dev.dispatch.starter;
+
+import static dev.dispatch.starter.PatternsCluster.patiently;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.starter.PatternsCluster.Served;
+import dev.dispatch.testing.Nightly;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Runs all patterns through a kill of one instance, and a kill of all. The checks compare the states of the workers with
+ * the requests that the simulated systems have logged.
+ */
+@Nightly
+class PatternsIT {
+    private static final int KILLS = 2;
+    private static final int EXPORTS = 200;
+    private static final int MAILS = 10_000;
+    private static final int PAGES = 150;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    static Path folder;
+
+    @AutoClose
+    private final PatternsCluster cluster = new PatternsCluster(folder);
+
+    private final List<String> trips = new ArrayList<>();
+    private final Map<String, Instant> dueNotes = new HashMap<>();
+    private final List<String> cancelledNotes = new ArrayList<>();
+
+    @Test
+    void patternsKeepTheirGuaranteesThroughKills() throws Exception {
+        Maven.packageExample("patterns", folder);
+        cluster.start();
+        requestExports();
+        cluster.post("/batches/news?size=" + MAILS);
+        cluster.post("/audits/ledger?pages=" + PAGES);
+
+        startShortWork();
+        cluster.killOne();
+        int mails = cluster.served("mail news").size();
+        patiently().until(() -> cluster.served("mail news").size() > mails + 500);
+        startShortWork();
+        cluster.killAll();
+        assertThat(cluster.served("report news"))
+                .as("a report before the last kill")
+                .isEmpty();
+        cluster.start();
+
+        assertLimit();
+        assertJoin();
+        assertSagas();
+        assertDelayedMessages();
+        assertLongJob();
+    }
+
+    /** Pauses Acme meanwhile, so that its backlog does not depend on the speed of the machine. */
+    private void requestExports() {
+        patiently().untilAsserted(() -> cluster.post("/tenants/Acme/exports?id=broken&report=broken"));
+        cluster.steer("tenants", "pause", "Acme");
+        for (int i = 0; i < EXPORTS + 10; i++) { // the last ten are repeats
+            cluster.post("/tenants/Acme/exports?id=%d&report=%<d".formatted(i % EXPORTS));
+        }
+        cluster.post("/tenants/Acme/exports?id=unwanted&report=unwanted");
+        cluster.steer("tenants", "resume", "Acme");
+        String unwanted = cluster.get("/tenants/Acme").get("prefix").asString() + (EXPORTS + 1);
+        patiently().untilAsserted(() -> cluster.get("/dispatch/api/workers/exports/" + unwanted));
+        cluster.steer("exports", "pause", unwanted);
+        cluster.post("/tenants/Bakery/exports?id=1&report=bread");
+    }
+
+    /** Starts trips and reminders until the first trip cancels, so that a kill meets them in different steps. */
+    private void startShortWork() {
+        int first = trips.size();
+        patiently().until(() -> {
+            String name = UUID.randomUUID().toString();
+            cluster.post("/trips/%s?destination=Venice".formatted(name));
+            trips.add(name);
+            moveReminder("moved-" + name);
+            raceReminder("raced-" + name, trips.size() % 2 * 500);
+            return phaseOf("/trips/" + trips.get(first)).startsWith("CANCEL");
+        });
+    }
+
+    private void moveReminder(String name) {
+        Instant due = Instant.now().plusSeconds(3);
+        remind(name, due.plusSeconds(3600));
+        cluster.post("/reminders/%s/move?to=%s".formatted(name, due));
+        dueNotes.put(name, due);
+    }
+
+    private void raceReminder(String name, int millis) {
+        Instant due = Instant.now().plusMillis(millis);
+        remind(name, due);
+        if (cluster.post("/reminders/%s/cancel".formatted(name))
+                .get("phase")
+                .asString()
+                .equals("SENT")) {
+            dueNotes.put(name, due);
+        } else {
+            cancelledNotes.add(name);
+        }
+    }
+
+    private void remind(String name, Instant due) {
+        cluster.post("/reminders/%s?user=%<s&text=Hello&at=%s".formatted(name, due));
+    }
+
+    private void assertLimit() throws IOException {
+        // Only the paused export keeps its place, until it is terminated
+        JsonNode holders = patiently().until(() -> cluster.get("/tenants/Acme").get("holders"), all -> all.size() == 1);
+        cluster.steer("exports", "terminate", holders.get(0).asString());
+        patiently().until(() -> cluster.get("/tenants/Acme").get("holders").isEmpty());
+
+        List<Served> exports = cluster.served("export Acme");
+        assertServed(exports, IntStream.range(0, EXPORTS), 3 * KILLS);
+        assertThat(exports.stream()
+                        .mapToLong(export -> runningAt(export.start(), exports))
+                        .max())
+                .hasValue(3);
+        assertThat(cluster.served("export Bakery").get(0).start())
+                .isBefore(exports.get(EXPORTS - 3).start());
+    }
+
+    private static long runningAt(Instant time, List<Served> requests) {
+        return requests.stream()
+                .filter(request ->
+                        !request.start().isAfter(time) && request.end().isAfter(time))
+                .count();
+    }
+
+    private void assertJoin() throws IOException {
+        patiently().until(() -> cluster.get("/batches/news").get("reported").asBoolean());
+        BitSet bounced = new BitSet();
+        IntStream.range(0, MAILS).filter(recipient -> recipient % 500 == 13).forEach(bounced::set);
+
+        List<Served> mails = cluster.served("mail news");
+        assertServed(mails, IntStream.range(0, MAILS).filter(recipient -> !bounced.get(recipient)), 100 * KILLS);
+        assertThat(cluster.served("report news")).singleElement().satisfies(report -> {
+            assertThat(report.detail()).isEqualTo(bounced.toString());
+            assertThat(report.start()).isAfter(mails.get(mails.size() - 1).end());
+        });
+    }
+
+    private void assertSagas() throws IOException {
+        for (String trip : trips) {
+            patiently().until(() -> phaseOf("/trips/" + trip).equals("CANCELLED"));
+            String references = cluster.get("/trips/" + trip).get("id").asString() + "-\\w+";
+            List<Served> bookings = cluster.served("book " + references);
+            List<Served> cancellations = cluster.served("cancel " + references);
+
+            assertThat(String.join("", details(bookings))).matches("(flight)+(hotel)+(car)+");
+            assertThat(String.join("", details(cancellations))).matches("(car)+(hotel)+(flight)+");
+            assertThat(bookings)
+                    .allMatch(booking ->
+                            booking.end().isBefore(cancellations.get(0).start()));
+        }
+    }
+
+    private void assertDelayedMessages() {
+        dueNotes.forEach((name, due) -> patiently().untilAsserted(() -> {
+            JsonNode inbox =
+                    cluster.get("/dispatch/api/workers/inboxes/" + name).get("state");
+            assertThat(inbox.get("notes").asInt()).as(name).isOne();
+            assertThat(Instant.parse(inbox.get("sentAt").asString())).isAfterOrEqualTo(due);
+        }));
+        for (String name : cancelledNotes) {
+            assertThat(cluster.get("/dispatch/api/workers/inboxes?search=" + name)
+                            .get("content"))
+                    .isEmpty();
+        }
+    }
+
+    private void assertLongJob() throws IOException {
+        patiently().until(() -> cluster.get("/audits/ledger").get("pagesDone").asInt() == PAGES);
+
+        assertThat(cluster.get("/audits/ledger").get("cents").asInt())
+                .isEqualTo(100 * IntStream.range(0, PAGES).sum());
+        assertServed(cluster.served("read ledger"), IntStream.range(0, PAGES), KILLS);
+    }
+
+    private static void assertServed(List<Served> requests, IntStream numbers, int maxRepeats) {
+        List<Integer> expected = numbers.boxed().toList();
+        assertThat(details(requests).stream()
+                        .map(Integer::valueOf)
+                        .distinct()
+                        .sorted()
+                        .toList())
+                .isEqualTo(expected);
+        assertThat(requests.size() - expected.size()).as("repeats").isLessThanOrEqualTo(maxRepeats);
+    }
+
+    private static List<String> details(List<Served> requests) {
+        return requests.stream().map(Served::detail).toList();
+    }
+
+    private String phaseOf(String path) {
+        return cluster.get(path).get("phase").asString();
+    }
+}
