@@ -11,8 +11,16 @@ const { config } = window.Turbo;
 /** The city that served the page before the last failover. */
 let failedCity = null;
 
+/** The id of its card at that time. A center that starts again has another id. */
+let failedCardId;
+
+function cardOf(city) {
+  return [...document.querySelectorAll("#centers .card")].find((card) => card.querySelector("h3 > *").textContent === city);
+}
+
 document.addEventListener("dispatch:moved", ({ detail }) => {
   failedCity = detail.from;
+  failedCardId = cardOf(failedCity)?.id;
   config.drive.enabled = isServedByOrigin();
   config.forms.mode = isServedByOrigin() ? "on" : "off";
   // a center refuses a form of another origin that has no Origin and no Referer
@@ -32,9 +40,11 @@ export function showServingCity() {
   if (name.textContent !== now) name.textContent = now;
 }
 
-/** The status after a failover; empty if there was none. */
+/** The status after a failover; empty if there was none, or if the center that failed runs again. */
 export function failoverStatus() {
-  return failedCity ? `${failedCity} is unavailable; connected to ${cityAt(servingOrigin())}` : "";
+  const card = cardOf(failedCity);
+  const isBack = card?.matches(".active") && card.id !== failedCardId;
+  return failedCity && !isBack ? `${failedCity} is unavailable; connected to ${cityAt(servingOrigin())}` : "";
 }
 
 /** The same address at the serving center, or null if the address needs no change. */

@@ -147,6 +147,11 @@ function keepsInput(input, pushed) {
 document.addEventListener("turbo:before-morph-element", (event) => {
   const { newElement } = event.detail;
   if (!(newElement instanceof Element)) return;
+  if (event.target.matches("#heroes tbody tr")) {
+    // one new hero pushes the whole table, in which most rows need no morphing
+    newElement.querySelectorAll("time").forEach((time) => (time.textContent = remaining(time)));
+    if (event.target.isEqualNode(newElement)) event.preventDefault();
+  }
   if (event.target.matches(COUNTDOWNS)) newElement.textContent = remaining(newElement);
   if (event.target.matches("[data-topic] input") && keepsInput(event.target, newElement)) event.preventDefault();
 });

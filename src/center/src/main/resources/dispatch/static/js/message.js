@@ -1,9 +1,13 @@
 /*
  * Messages about actions. A message with an undo button disappears when the grace period ends. The button gets the focus, or
  * else the content of the page, if the page no longer has the button of the action. After a push, a message also disappears
- * if the selector in its data-until matches, because the message is then out of date.
+ * if the selector in its data-until matches, because the message is then out of date. A click or Escape dismisses the
+ * message of a live page, and a confirmation also disappears by itself.
  */
 import { cityAt } from "./centers.js";
+
+const CONFIRMATION_SECONDS = 15;
+const FLOATING = "main:has([data-topic]) > #message";
 
 /** Form submissions without a response. */
 const pending = new Set();
@@ -28,9 +32,17 @@ function hide() {
 }
 
 document.addEventListener("dispatch:rendered", () => {
-  const until = document.getElementById("message")?.dataset.until;
-  if (until && document.querySelector(until)) hide();
+  const { until, leaving } = document.getElementById("message")?.dataset ?? {};
+  // the banner can arrive before the cards
+  const hasLeft = leaving && document.querySelector("#takeover strong")?.textContent === `${leaving} left.`;
+  if (hasLeft || (until && document.querySelector(until))) hide();
 });
+
+document.addEventListener("click", ({ target }) => {
+  if (target.closest(FLOATING) && !target.closest("button") && getSelection().isCollapsed) hide();
+});
+
+document.addEventListener("keydown", ({ key }) => key === "Escape" && document.querySelector(FLOATING) && hide());
 
 document.addEventListener("turbo:submit-start", (event) => {
   pending.add(event.detail.formSubmission);
@@ -54,7 +66,8 @@ document.addEventListener("turbo:fetch-request-error", (event) => {
 });
 
 // a late response of the failed center would belong to another page
-document.addEventListener("dispatch:moved", () => {
+document.addEventListener("dispatch:moved", ({ detail }) => {
+  if (document.getElementById("message")?.dataset.leaving === detail.from) hide();
   const unanswered = [...pending].some((submission) => !submission.isSafe);
   pending.forEach((submission) => submission.stop());
   if (unanswered) showUnknownResult();
@@ -63,7 +76,9 @@ document.addEventListener("dispatch:moved", () => {
 document.addEventListener("turbo:load", () => {
   clearTimeout(hideTimer);
   const message = document.getElementById("message");
-  if (message?.dataset.seconds) hideTimer = setTimeout(hide, message.dataset.seconds * 1000);
+  if (message?.matches(`${FLOATING}.success:not([data-leaving])`)) {
+    hideTimer = setTimeout(() => message.isConnected && hide(), (message.dataset.seconds ?? CONFIRMATION_SECONDS) * 1000);
+  }
   if (formSent && document.activeElement === document.body) {
     (message?.querySelector("button") ?? document.getElementById("main")).focus({ preventScroll: true });
   }

@@ -8,24 +8,43 @@ import dev.dispatch.grid.cluster.TaskFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /** The dispatch centers of the cluster: its instances with their figures. Each center holds this data itself. */
 @Component
 public class Centers {
+
+    /** As long as the charts show a center that has ended. */
+    private static final Duration PLACE_KEPT = Duration.ofMinutes(15);
+
+    private static final Comparator<Center> OLDEST_FIRST =
+            Comparator.comparing(Center::reportedAt).thenComparing(status -> status.state() == Instance.State.LEAVING);
+
+    /**
+     * The place of a center among the others.
+     *
+     * @param vacant whether the center has left or was lost
+     */
+    public record Place(Center center, boolean vacant) {}
+
     private final Instances instances;
     private final LocalCenter self;
     private final NameClaims claims;
     private final InstantSource clock;
     private final BackgroundQuery<Map<String, Claim>> claimsQuery;
+    private final Map<String, Center> lastOfCity = new ConcurrentHashMap<>();
     private volatile Map<String, Claim> latestClaims = Map.of();
 
     Centers(
@@ -81,20 +100,38 @@ public class Centers {
                 claim.member(), city, claim.where(), Instance.State.JOINING, 0, 0, now, false, 0, now, List.of(), 0, 0);
     }
 
-    /** Centers lost within the last minute whose city no other center has claimed since, by the time of their last status. */
-    public List<Center> lost() {
-        Set<UUID> present = instances.memberIds();
-        Set<String> taken = Stream.concat(all().stream(), joining().stream())
-                .map(Center::city)
-                .collect(Collectors.toSet());
-        Instant since = clock.instant().minus(Instances.RETENTION);
-        return known().filter(status -> !present.contains(status.id())
-                        && status.state() != Instance.State.LEAVING
-                        && status.reportedAt().isAfter(since)
-                        && !taken.contains(status.city()))
-                .sorted(Comparator.comparing(Center::reportedAt))
-                .map(status -> status.seenAs(Instance.State.LOST, false))
-                .toList();
+    /**
+     * The present and joining centers, and the last center of each city that has had none for up to 15 minutes. They are in the order of
+     * their cities, so a center keeps its place when it ends or returns.
+     */
+    public List<Place> places() {
+        rememberCities();
+        List<Place> places = new ArrayList<>();
+        all().forEach(center -> places.add(new Place(center, false)));
+        Set<String> taken =
+                places.stream().map(place -> place.center().city()).collect(Collectors.toCollection(HashSet::new));
+        for (Center center : joining()) {
+            if (taken.add(center.city())) {
+                places.add(new Place(center, false));
+            }
+        }
+        for (Center last : lastOfCity.values()) {
+            if (taken.add(last.city())) {
+                boolean vacant = !instances.memberIds().contains(last.id());
+                boolean lost = vacant && last.state() != Instance.State.LEAVING;
+                places.add(new Place(last.seenAs(lost ? Instance.State.LOST : last.state(), false), vacant));
+            }
+        }
+        places.sort(Comparator.comparing(place -> place.center().city(), City.ORDER));
+        return places;
+    }
+
+    @EventListener(CenterReport.class)
+    void rememberCities() {
+        known().forEach(status -> lastOfCity.merge(
+                status.city(), status, (kept, next) -> OLDEST_FIRST.compare(next, kept) < 0 ? kept : next));
+        Instant since = clock.instant().minus(PLACE_KEPT);
+        lastOfCity.values().removeIf(last -> !last.reportedAt().isAfter(since));
     }
 
     /** The known URLs of the centers that are in the cluster, or were within the last minute. */

@@ -1,5 +1,6 @@
 package dev.dispatch.center.cluster;
 
+import java.util.Comparator;
 import java.util.List;
 
 /** The names of centers that are started without one. */
@@ -9,6 +10,11 @@ public final class City {
                     + "Coast City, Keystone City, Bludhaven, Smallville, Fawcett City, Gateway City, Hub City, Midway City, Opal City, Ivy Town, "
                     + "National City, Dakota City, Happy Harbor, Blue Valley, Calvin City, Platinum Flats")
             .split(", "));
+
+    /** The order of the list, then other cities by name. */
+    public static final Comparator<String> ORDER = Comparator.<String>comparingInt(
+                    city -> ALL.contains(city) ? place(city) : ALL.size())
+            .thenComparing(Comparator.naturalOrder());
 
     private City() {}
 

@@ -1,10 +1,10 @@
 package dev.dispatch.center.history;
 
-import dev.dispatch.center.cluster.Takeover;
+import dev.dispatch.center.cluster.Center;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -16,23 +16,23 @@ import java.util.stream.Stream;
  */
 public record Timeline(long window, SortedMap<String, List<Sample>> samples, Map<Long, Long> heroes) {
     /**
-     * Adds the lateness of recent takeovers to the latest window. The page announces a takeover at once, but its own window ends up to ten
-     * seconds later.
+     * The present figures of a running center. Centers do not announce falls and lateness, so these are those of the latest window. A
+     * takeover since then adds its lateness at once.
      */
-    public Timeline with(List<Takeover> takeovers) {
-        SortedMap<String, List<Sample>> all = new TreeMap<>(samples);
-        for (Takeover takeover : takeovers) {
-            if (Sample.windowAt(takeover.at().toEpochMilli()) >= window) {
-                Sample late = new Sample(
-                        takeover.to(), window, Double.NaN, Double.NaN, Double.NaN, (double) takeover.gapMillis());
-                all.merge(
-                        takeover.to(),
-                        List.of(late),
-                        (earlier, added) ->
-                                Stream.concat(earlier.stream(), added.stream()).toList());
-            }
-        }
-        return new Timeline(window, all, heroes);
+    public Sample current(Center center, long heroesThere) {
+        Optional<Sample> latest = samples.getOrDefault(center.city(), List.of()).stream()
+                .filter(sample -> sample.window() == window)
+                .findFirst();
+        double late = Stream.concat(
+                        latest.map(Sample::lateMillis).stream(),
+                        center.takeovers().stream()
+                                .filter(takeover ->
+                                        Sample.windowAt(takeover.at().toEpochMilli()) >= window)
+                                .map(takeover -> (double) takeover.gapMillis()))
+                .reduce(Double::max)
+                .orElse(Double.NaN);
+        double falls = latest.map(Sample::fallsPerSecond).orElse(Double.NaN);
+        return new Sample(center.city(), window + 1, (double) heroesThere, center.turnsPerSecond(), falls, late);
     }
 
     /** Whether the latest window has its total, and no center has left its sample unfinished. */

@@ -36,6 +36,7 @@ class Broadcast {
     private Duration latestCost = Duration.ofMillis(50);
 
     private boolean refreshing;
+    private @Nullable Long requestedAt;
     private long startedAt;
 
     /** When the first refresh since the last successful one began, which may still wait for a thread; null if the section is up to date. */
@@ -77,13 +78,26 @@ class Broadcast {
         return cost;
     }
 
-    /** Whether to call {@link #refresh} now: once a period, earlier for new viewers, and never while another refresh runs. */
-    synchronized boolean begin(long now, Duration period) {
+    /** Sets the time of the next refresh, unless it is set. A running refresh does not count, because it may have missed the change. */
+    synchronized void refreshAt(long time) {
+        if (requestedAt == null) {
+            requestedAt = time;
+        }
+    }
+
+    /** A refresh is due once a period, earlier for new viewers and changes, and never while another refresh runs. */
+    synchronized boolean isDue(long now, Duration period) {
         Duration delay = viewers.containsValue(Shows.ITS_PAGE) ? shortest(period, MAX_FIRST_DELAY) : period;
-        if (refreshing || now - startedAt < delay.toNanos()) {
+        return !refreshing && now - (requestedAt == null ? startedAt + delay.toNanos() : requestedAt) >= 0;
+    }
+
+    /** Whether to call {@link #refresh} now. */
+    synchronized boolean begin(long now, Duration period) {
+        if (!isDue(now, period)) {
             return false;
         }
         refreshing = true;
+        requestedAt = null;
         startedAt = now;
         if (dueSince == null) {
             dueSince = now;

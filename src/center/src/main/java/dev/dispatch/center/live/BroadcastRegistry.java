@@ -1,5 +1,7 @@
 package dev.dispatch.center.live;
 
+import dev.dispatch.center.feed.ChangeAnnouncer;
+import dev.dispatch.center.feed.FeedEvent;
 import dev.dispatch.center.web.console.Section;
 import dev.dispatch.center.web.console.Sections;
 import dev.dispatch.grid.cluster.TaskFailures;
@@ -9,7 +11,6 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.annotation.PreDestroy;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.context.event.EventListener;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.MessageDeliveryException;
@@ -45,11 +47,13 @@ class BroadcastRegistry implements ChannelInterceptor {
     static final int MAX_SUBSCRIPTIONS = 20;
     private static final Logger log = LoggerFactory.getLogger(BroadcastRegistry.class);
     private static final int THREADS = 4;
-    private static final int LOCAL_THREADS = 2;
+    private static final int LOCAL_THREADS = 4;
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
-    private static final Duration MIN_PERIOD = Duration.ofMillis(500);
-    private static final Duration MAX_PERIOD = Duration.ofSeconds(2);
 
+    /** After a change, the heroes are refreshed this much before the other sections. Meanwhile, the change reaches the feed. */
+    private static final Duration HEAD_START = Duration.ofMillis(200);
+
+    private final RefreshRate rate = new RefreshRate(System.nanoTime());
     private final Sections sections;
     private final Counter pushes;
     private final MessageChannel outbound;
@@ -151,12 +155,27 @@ class BroadcastRegistry implements ChannelInterceptor {
         broadcasts.values().forEach(broadcast -> broadcast.remove(filter));
     }
 
+    @EventListener
+    synchronized void on(FeedEvent announcement) {
+        if (announcement.equals(ChangeAnnouncer.CHANGED)) {
+            rate.noteChange(System.nanoTime());
+            if (checks != null && !localScheduler.getScheduledExecutor().isShutdown()) {
+                localScheduler.execute(this::refreshDue);
+            }
+        }
+    }
+
     private void refreshDue() {
         List<Broadcast> all = watched();
-        Duration period = period(all.stream().map(Broadcast::cost).reduce(Duration.ZERO, Duration::plus));
+        Duration cost = all.stream().map(Broadcast::cost).reduce(Duration.ZERO, Duration::plus);
         long now = System.nanoTime();
+        Duration period = rate.period(now, cost);
+        if (rate.takeEarlyRefresh(now, cost)) {
+            all.forEach(each -> each.refreshAt(each.section().queriesMembers() ? now : now + HEAD_START.toNanos()));
+        }
+        boolean commonDue = all.stream().anyMatch(each -> each.section().isCommon() && each.isDue(now, period));
         for (Broadcast broadcast : all) {
-            if (broadcast.begin(now, period)) {
+            if (broadcast.begin(now, commonDue && broadcast.section().isCommon() ? Duration.ZERO : period)) {
                 (broadcast.section().queriesMembers() ? scheduler : localScheduler).execute(() -> refresh(broadcast));
             }
             broadcast.notifyIfLate(now, () -> sections.late(broadcast.section()));
@@ -171,19 +190,6 @@ class BroadcastRegistry implements ChannelInterceptor {
             checks = null;
         }
         return List.copyOf(broadcasts.values());
-    }
-
-    /**
-     * The time between two refreshes of each section: half a second, or as long as it takes to use at most 5 % of a core. Rather
-     * than refresh less often than every two seconds, they use up to 25 %.
-     *
-     * @param cost of refreshing all sections once
-     */
-    static Duration period(Duration cost) {
-        Duration atFivePercent = cost.multipliedBy(20);
-        Duration atQuarter = cost.multipliedBy(4);
-        Duration longest = Collections.max(List.of(MAX_PERIOD, atQuarter));
-        return Collections.max(List.of(MIN_PERIOD, Collections.min(List.of(atFivePercent, longest))));
     }
 
     private void refresh(Broadcast broadcast) {
@@ -209,7 +215,7 @@ class BroadcastRegistry implements ChannelInterceptor {
     }
 
     @PreDestroy
-    void stop() {
+    synchronized void stop() {
         scheduler.shutdown();
         localScheduler.shutdown();
     }

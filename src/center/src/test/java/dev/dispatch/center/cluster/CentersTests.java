@@ -56,7 +56,7 @@ class CentersTests extends SharedClusterTest {
     }
 
     @Test
-    void lostCenterIsListedForAMinuteUnlessItsCityHasACenterAgain() {
+    void centerKeepsItsPlaceForFifteenMinutesAfterItsEnd() {
         UUID metropolis = cluster.center("Metropolis").centers().self().id();
         UUID capitol = cluster.center("Capitol").centers().self().id();
         assertThat(centers().instances().membershipView().whyMovedFrom(metropolis))
@@ -67,7 +67,7 @@ class CentersTests extends SharedClusterTest {
         cluster.center("Capitol").crash();
         cluster.awaitSize(1);
         assertThat(centers().instances().isOutnumbered()).isTrue();
-        assertThat(centers().lost())
+        assertThat(gone())
                 .hasSize(2)
                 .allSatisfy(lost -> assertThat(lost.state()).isEqualTo(Instance.State.LOST));
         assertThat(centers().instances().membershipView().whyMovedFrom(capitol)).isEqualTo(Placement.Reason.CRASH);
@@ -79,16 +79,27 @@ class CentersTests extends SharedClusterTest {
                 .as("one of the two is replaced")
                 .isFalse();
         assertThat(newcomer.city()).as("the first that is free").isEqualTo("Metropolis");
-        assertThat(centers().lost()).extracting(Center::city).containsExactly("Capitol");
+        assertThat(gone()).extracting(Center::city).containsExactly("Capitol");
         assertThat(centers().joining()).isEmpty();
 
+        assertThat(centers().places())
+                .extracting(place -> place.center().city())
+                .containsExactly("Gotham", "Metropolis", "Capitol");
         UUID left = newcomer.centers().self().id();
         newcomer.leave();
         assertThat(centers().instances().membershipView().whyMovedFrom(left)).isEqualTo(Placement.Reason.LEAVE);
-        cluster.pass(Duration.ofSeconds(59));
-        assertThat(centers().lost()).extracting(Center::id).containsExactlyInAnyOrder(metropolis, capitol);
+        cluster.pass(Duration.ofMinutes(15).minusSeconds(1));
+        assertThat(gone()).extracting(Center::id).containsExactly(left, capitol);
+        assertThat(gone()).extracting(Center::state).containsExactly(Instance.State.LEAVING, Instance.State.LOST);
         cluster.pass(Duration.ofSeconds(1));
-        assertThat(centers().lost()).isEmpty();
+        assertThat(gone()).isEmpty();
+    }
+
+    private List<Center> gone() {
+        return centers().places().stream()
+                .filter(Centers.Place::vacant)
+                .map(Centers.Place::center)
+                .toList();
     }
 
     @Test

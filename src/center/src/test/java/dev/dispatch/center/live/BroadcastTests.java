@@ -149,7 +149,33 @@ class BroadcastTests {
     @ParameterizedTest
     @CsvSource({"0, 500", "25, 500", "50, 1000", "100, 2000", "500, 2000", "1000, 4000"})
     void sectionsTogetherUseFivePercentOfACoreOrAQuarterToStayWithinTwoSeconds(long cost, long period) {
-        assertThat(BroadcastRegistry.period(Duration.ofMillis(cost))).isEqualTo(Duration.ofMillis(period));
+        assertThat(new RefreshRate(0).period(0, Duration.ofMillis(cost))).isEqualTo(Duration.ofMillis(period));
+    }
+
+    @Test
+    void changeDuringARefreshMakesOneMoreDue() {
+        broadcast.begin(at(0), PERIOD);
+        broadcast.refreshAt(at(1));
+        assertThat(broadcast.begin(at(1), PERIOD)).isFalse();
+        refresh(SECTION);
+        assertThat(broadcast.begin(at(2), PERIOD)).isTrue();
+        refresh(SECTION);
+        assertThat(broadcast.begin(at(3), PERIOD)).isFalse();
+    }
+
+    @Test
+    void changesAreShownAtOnceWithinAQuarterOfACore() {
+        RefreshRate rate = new RefreshRate(0);
+        Duration cost = Duration.ofMillis(100);
+        assertThat(rate.takeEarlyRefresh(0, cost)).isFalse();
+        rate.noteChange(0);
+        assertThat(rate.takeEarlyRefresh(0, cost)).isTrue();
+        rate.noteChange(at(1));
+        assertThat(rate.takeEarlyRefresh(at(399), cost)).isFalse();
+        assertThat(rate.takeEarlyRefresh(at(400), cost)).isTrue();
+        assertThat(rate.takeEarlyRefresh(at(900), cost)).isFalse();
+        assertThat(rate.period(at(2_000), cost)).isEqualTo(PERIOD);
+        assertThat(rate.period(at(2_001), cost)).isEqualTo(Duration.ofSeconds(2));
     }
 
     @Test

@@ -78,6 +78,26 @@ class LivePageBrowserTests {
     }
 
     @Test
+    void noticesDoNotMoveTheTable() {
+        String top = "return Math.round(document.querySelector('#heroes table').getBoundingClientRect().top + scrollY)";
+        for (int width : new int[] {390, 1366}) {
+            browser.resize(width, 900);
+            Object before = browser.show("/").run(top);
+            browser.find("#new-name").sendKeys("x".repeat(65) + "\n");
+            browser.find("#message.failure");
+
+            assertThat(browser.run("""
+                    document.getElementById("takeover").innerHTML = '<p class="takeover">Capitol was lost.</p>';
+                    document.getElementById("heroes").insertAdjacentHTML("afterbegin", '<p id="heroes-late">Out of date</p>');
+                    document.getElementById("held").textContent = "Updates on hold";
+                    """ + top)).as("at %d", width).isEqualTo(before);
+            browser.click("#message");
+            browser.awaitNone("#message");
+        }
+        browser.awaitText("#heroes thead", "Activity");
+    }
+
+    @Test
     void pageIsLoadedAgainIfOneOfItsScriptsIsMissing() {
         browser.show("/").run("""
                 window.loadedOnce = true;

@@ -15,7 +15,7 @@ public final class CenterPictures {
     private static final Duration FILL_CHARTS = Duration.ofSeconds(60);
     private static final Duration BEFORE_KILL = Duration.ofSeconds(2);
 
-    /** Long enough for the next sample to reach the charts. */
+    /** Long enough to read the banner, and to see the charts settle. */
     private static final Duration AFTER_KILL = Duration.ofSeconds(12);
 
     private final Map<String, Animation> byTheme = Map.of("light", new Animation(), "dark", new Animation());
@@ -44,8 +44,8 @@ public final class CenterPictures {
         CenterApi gotham = cluster.apis(processes).get(0);
         gotham.send("POST", "/api/heroes/batch", "{\"count\": 600}");
         try (Browser browser = Browser.open(gotham.url().getPort())) {
-            browser.resize(1320, 960);
-            browser.show("/?size=10");
+            browser.resize(1366, 900);
+            browser.show("/?size=25");
             repeat(FILL_CHARTS, () -> gotham.send("POST", "/api/heroes/batch", "{\"count\": 3}"));
             repeat(BEFORE_KILL, () -> addFrame(browser));
 

@@ -42,6 +42,17 @@ class PageIT {
                 .observe(document, { subtree: true, childList: true, characterData: true, attributes: true });
             """;
 
+    /** The positions of the cards, by city, and of the table. */
+    private static final String PLACES = """
+            return [...document.querySelectorAll("#centers h3 > :first-child, #heroes caption")].map((each) => {
+              const { x, y } = each.getBoundingClientRect();
+              return `${each.textContent} ${Math.round(x)} ${Math.round(y)}`;
+            })""";
+
+    private static final String VISIBLE_ROWS = """
+            return [...document.querySelectorAll("#heroes tbody tr")].map((row) => row.getBoundingClientRect())
+                .filter((row) => row.bottom <= innerHeight && row.right <= heroes.getBoundingClientRect().right).length""";
+
     private static final String LONGEST_LOSS = """
             const lives = states.filter((it) => it.state === "live");
             return Math.max(...states.filter((it) => it.state === "lost")
@@ -75,6 +86,8 @@ class PageIT {
             assertThat(other.consoleMessages()).isEmpty();
 
             // a crash
+            other.resize(1366, 900);
+            Object places = other.show("/").run(PLACES);
             browser.show("/?search=crowd&sort=name,desc&page=1&size=10")
                     .run("window.loadedOnce = true; scrollTo(0, 300)");
             assertThat(browser.consoleMessages()).isEmpty();
@@ -82,8 +95,16 @@ class PageIT {
             browser.awaitText("#connection[data-state=live]", "Gotham is unavailable; connected to ", NEXT_CENTER);
             assertThat(browser.run("return loadedOnce && location.search"))
                     .isEqualTo("?search=crowd&sort=name,desc&page=1&size=10");
-            // more if the banner has appeared above: the browser keeps the rest in place
-            assertThat((Long) browser.run("return scrollY")).isGreaterThanOrEqualTo(300L);
+            assertThat(browser.run("return scrollY")).isEqualTo(300L);
+            other.awaitText("#heroes tr.moved .origin", "from Gotham");
+            other.find("#takeover .takeover");
+            other.awaitText("#centers .lost", "Gotham");
+            assertThat(other.run(PLACES)).isEqualTo(places);
+            assertThat((Long) other.run(VISIBLE_ROWS)).isGreaterThanOrEqualTo(10L);
+            await().untilAsserted(
+                            () -> assertThat(other.run("return document.querySelector('#charts tbody').textContent"))
+                                    .asString()
+                                    .containsIgnoringWhitespaces("Gotham 0 0.0"));
             browser.awaitText("#heroes .pages", "Page 2 of 3");
             browser.awaitText("#heroes tbody tr:first-child th", "Crowd 19");
             browser.click("#heroes [rel=next]");
@@ -139,6 +160,8 @@ class PageIT {
             awaitNotice(browser, "just moved here");
             browser.awaitNone(card + ".active");
             awaitNotice(browser, leaving + " left.");
+            assertThat(browser.shows("#message")).isFalse();
+            browser.find(card + ".left");
             browser.awaitText("#charts .legend", leaving);
             assertThat(leaver.exitStatus()).isIn(0, 143);
             assertThat(browser.consoleMessages()).isEmpty();
@@ -203,7 +226,8 @@ class PageIT {
                     .isEqualTo(centers.get(2).url() + "/?search=crowd&size=1");
             shutDown(browser, centers.get(1).idOf("Metropolis"));
             browser.awaitText("h1", "Capitol Dispatcher");
-            browser.awaitText("#message", "Metropolis is shutting down");
+            // hidden if Metropolis has left already
+            assertThat(browser.find("#message").getDomProperty("textContent")).contains("Metropolis is shutting down");
             browser.awaitText("#heroes .pages", "Page 1 of 13");
             assertThat(processes.get(1).exitStatus()).isIn(0, 143);
 

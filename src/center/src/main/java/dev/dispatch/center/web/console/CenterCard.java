@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param heroes the superheroes that live there; for a lost center, those that it had
  * @param share of all superheroes, in percent
- * @param up time since its process started, in whole minutes, so that cards stay equal; null for a lost center
+ * @param up time since its process started, in whole minutes, so that cards stay equal; null if it has left or was lost
  * @param backups whether its superheroes have all their backups
  * @param heirs the cities to which its superheroes would move
  * @param stored whether superheroes outlive the last center
@@ -33,7 +32,7 @@ record CenterCard(
         String backups,
         List<String> heirs,
         boolean stored) {
-    /** The cards of all present, joining and lost centers. */
+    /** The cards of all centers, also of those that have recently ended. */
     static List<CenterCard> all(Sections from, HeroCount count) {
         List<Center> present = from.centers().all();
         Set<UUID> unsafe = from.backups().unsafe();
@@ -43,16 +42,17 @@ record CenterCard(
         long holders = present.stream()
                 .filter(center -> center.state() != Instance.State.DRAINED)
                 .count();
-        return Stream.of(present, from.centers().joining(), from.centers().lost())
-                .flatMap(List::stream)
-                .map(center -> {
+        return from.centers().places().stream()
+                .map(place -> {
+                    Center center = place.center();
+                    boolean gone = place.vacant();
                     boolean lost = center.state() == Instance.State.LOST;
                     long heroes = count.byCenter().getOrDefault(center.id(), lost ? center.heroes() : 0L);
                     return new CenterCard(
                             center,
                             heroes,
-                            lost || total == 0 ? 0 : Math.round(100.0 * heroes / total),
-                            lost
+                            gone || total == 0 ? 0 : Math.round(100.0 * heroes / total),
+                            gone
                                     ? null
                                     : Duration.between(center.startedAt(), now).truncatedTo(ChronoUnit.MINUTES),
                             holders == 1 || center.state() == Instance.State.DRAINED ? "None" : backups(unsafe, center),
@@ -74,16 +74,21 @@ record CenterCard(
 
     /** The state as a label and CSS class. */
     public String state() {
-        return center.state().name().toLowerCase(Locale.ROOT);
+        return isGone() && !isLost() ? "left" : center.state().name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Whether it has left or was lost. */
+    public boolean isGone() {
+        return up == null || isLost();
     }
 
     public boolean isLost() {
         return center.state() == Instance.State.LOST;
     }
 
-    /** Whether it reports metrics: joining and lost centers do not. */
+    /** Whether it reports metrics: a center that is joining or gone does not. */
     public boolean isRunning() {
-        return center.state() != Instance.State.JOINING && !isLost();
+        return center.state() != Instance.State.JOINING && !isGone();
     }
 
     /** Whether a shutdown would leave no center with superheroes. */

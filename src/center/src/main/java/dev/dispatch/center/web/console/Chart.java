@@ -1,5 +1,7 @@
 package dev.dispatch.center.web.console;
 
+import dev.dispatch.center.cluster.City;
+import dev.dispatch.center.history.Reading;
 import dev.dispatch.center.history.Sample;
 import dev.dispatch.center.history.Timeline;
 import java.util.ArrayList;
@@ -8,9 +10,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * A line chart of one metric over time, drawn in {@link #WIDTH} by {@link #HEIGHT} units.
@@ -26,9 +34,11 @@ record Chart(String id, String title, TimeAxis axis, String top, String summary,
             List.of("none", "6 2", "2 2", "8 2 2 2", "4 4", "10 3", "1 3", "6 2 2 2 2 2");
 
     private static final Metric HEROES = new Metric("heroes", "Heroes", "", 0, Sample::heroes, Double::sum);
+    private static final Metric TURNS =
+            new Metric("turns", "Turns per second", "", 1, Sample::turnsPerSecond, Double::sum);
     private static final List<Metric> METRICS = List.of(
             HEROES,
-            new Metric("turns", "Turns per second", "", 1, Sample::turnsPerSecond, Double::sum),
+            TURNS,
             new Metric("falls", "Falls per minute", "", 1, sample -> sample.fallsPerSecond() * 60, Double::sum),
             new Metric("lateness", "Maximum lateness", " ms", 0, Sample::lateMillis, Double::max));
 
@@ -50,26 +60,97 @@ record Chart(String id, String title, TimeAxis axis, String top, String summary,
             int decimals,
             ToDoubleFunction<Sample> value,
             DoubleBinaryOperator total) {
+        /** The combined value of samples; NaN if none has a value. */
+        double of(Stream<Sample> samples) {
+            return samples.mapToDouble(value)
+                    .filter(each -> !Double.isNaN(each))
+                    .reduce(total)
+                    .orElse(Double.NaN);
+        }
+
         String format(double value) {
             int shown = value < 10 ? decimals : 0;
             return Double.isNaN(value) ? "–" : String.format(Locale.ENGLISH, "%,." + shown + "f%s", value, unit);
         }
     }
 
-    static List<Chart> all(Timeline timeline) {
-        TimeAxis axis = TimeAxis.of(timeline);
-        return METRICS.stream().map(metric -> of(metric, axis, timeline)).toList();
+    /** A window or a reading. Its total of heroes is not the sum of its samples, which misses the heroes that are moving. */
+    private record Moment(double heroes, List<Sample> samples) {
+
+        double total(Metric metric) {
+            return metric.equals(HEROES) ? heroes : metric.of(samples.stream());
+        }
+
+        double at(String city, Metric metric) {
+            return metric.of(samples.stream().filter(sample -> sample.city().equals(city)));
+        }
     }
 
-    private static Chart of(Metric metric, TimeAxis axis, Timeline timeline) {
-        Map<String, double[]> values = new LinkedHashMap<>();
-        boolean several = timeline.samples().size() > 1;
-        if (several) {
-            List<Sample> all =
-                    timeline.samples().values().stream().flatMap(List::stream).toList();
-            values.put("All centers", metric.equals(HEROES) ? allHeroes(axis, timeline) : values(metric, axis, all));
+    /** The readings, oldest first, give the latest points. */
+    static List<Chart> all(Timeline timeline, List<Reading> readings) {
+        TimeAxis axis = TimeAxis.of(timeline);
+        // Only the figures of the cards change within a window
+        List<Reading> last = readings.subList(Math.max(0, readings.size() - 1), readings.size());
+        SortedSet<String> cities = new TreeSet<>(City.ORDER);
+        cities.addAll(timeline.samples().keySet());
+        last.forEach(reading -> reading.samples().forEach(sample -> cities.add(sample.city())));
+        Map<Long, List<Sample>> byWindow = timeline.samples().values().stream()
+                .flatMap(List::stream)
+                .collect(Collectors.groupingBy(Sample::window));
+        return METRICS.stream()
+                .map(metric -> {
+                    boolean onCards = metric.equals(HEROES) || metric.equals(TURNS);
+                    return of(
+                            metric,
+                            axis,
+                            cities,
+                            moments(axis, byWindow, timeline.heroes(), onCards ? readings : last));
+                })
+                .toList();
+    }
+
+    /** What is known of each second that has a point. Readings replace the samples of the windows that end between them. */
+    private static NavigableMap<Long, Moment> moments(
+            TimeAxis axis, Map<Long, List<Sample>> byWindow, Map<Long, Long> totals, List<Reading> readings) {
+        NavigableMap<Long, Moment> moments = new TreeMap<>();
+        for (long window = axis.firstWindow(); window < axis.firstWindow() + axis.windows(); window++) {
+            Long total = totals.get(window);
+            moments.put(
+                    TimeAxis.endOf(window),
+                    new Moment(
+                            total == null ? Double.NaN : total.doubleValue(),
+                            byWindow.getOrDefault(window, List.of())));
         }
-        timeline.samples().forEach((city, samples) -> values.put(city, values(metric, axis, samples)));
+        long previous = 0;
+        for (Reading reading : readings) {
+            if ((reading.second() - previous) * 1_000 < Sample.WINDOW_MILLIS) {
+                moments.subMap(previous, false, reading.second(), false).clear();
+            }
+            moments.put(reading.second(), new Moment((double) reading.heroes(), reading.samples()));
+            previous = reading.second();
+        }
+        return moments;
+    }
+
+    private static Chart of(
+            Metric metric, TimeAxis axis, SortedSet<String> cities, NavigableMap<Long, Moment> moments) {
+        long[] seconds = moments.keySet().stream().mapToLong(Long::longValue).toArray();
+        Map<String, double[]> values = new LinkedHashMap<>();
+        boolean several = cities.size() > 1;
+        if (several) {
+            values.put(
+                    "All centers",
+                    moments.values().stream()
+                            .mapToDouble(moment -> moment.total(metric))
+                            .toArray());
+        }
+        for (String city : cities) {
+            values.put(
+                    city,
+                    moments.values().stream()
+                            .mapToDouble(moment -> moment.at(city, metric))
+                            .toArray());
+        }
         double top = roundUp(values.values().stream()
                 .flatMapToDouble(Arrays::stream)
                 .filter(value -> !Double.isNaN(value))
@@ -80,7 +161,7 @@ record Chart(String id, String title, TimeAxis axis, String top, String summary,
                 name,
                 several && lines.isEmpty() ? "cluster" : TemplateFunctions.cityClass(name),
                 DASHES.get(lines.size() % DASHES.size()),
-                path(points, top),
+                path(seconds, points, top),
                 metric.format(points[points.length - 1]))));
         String latest = lines.isEmpty()
                 ? "no data yet"
@@ -94,32 +175,13 @@ record Chart(String id, String title, TimeAxis axis, String top, String summary,
                 lines);
     }
 
-    /** Not the sum of the centers' samples, which misses the heroes that are moving. */
-    private static double[] allHeroes(TimeAxis axis, Timeline timeline) {
-        return LongStream.range(axis.firstWindow(), axis.firstWindow() + axis.windows())
-                .mapToDouble(window -> {
-                    Long heroes = timeline.heroes().get(window);
-                    return heroes == null ? Double.NaN : heroes.doubleValue();
-                })
-                .toArray();
-    }
-
-    /** The value of each window; NaN where there is no sample. */
-    private static double[] values(Metric metric, TimeAxis axis, List<Sample> samples) {
-        double[] values = new double[axis.windows()];
-        Arrays.fill(values, Double.NaN);
-        for (Sample sample : samples) {
-            int place = axis.indexOf(sample);
-            double value = metric.value.applyAsDouble(sample);
-            if (!Double.isNaN(value)) {
-                values[place] = Double.isNaN(values[place]) ? value : metric.total.applyAsDouble(values[place], value);
-            }
-        }
-        return values;
+    /** The path of values at equal distances. */
+    static String path(double[] values, double top) {
+        return path(LongStream.range(0, values.length).toArray(), values, top);
     }
 
     /** SVG path data with a gap at each NaN: rounded and relative, which keeps pushes small. */
-    static String path(double[] values, double top) {
+    private static String path(long[] times, double[] values, double top) {
         StringBuilder path = new StringBuilder();
         boolean drawing = false;
         int lastX = 0;
@@ -129,7 +191,7 @@ record Chart(String id, String title, TimeAxis axis, String top, String summary,
                 drawing = false;
                 continue;
             }
-            int x = slot * WIDTH / (values.length - 1);
+            int x = (int) ((times[slot] - times[0]) * WIDTH / (times[times.length - 1] - times[0]));
             int y = (int) Math.round(HEIGHT * (1 - values[slot] / top));
             if (drawing) {
                 path.append('l').append(x - lastX).append(' ').append(y - lastY);

@@ -3,6 +3,7 @@ package dev.dispatch.center.web.console;
 import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.feed.AuditEntry.Action;
+import dev.dispatch.center.feed.ChangeAnnouncer;
 import dev.dispatch.center.registry.HeroEnlistment;
 import dev.dispatch.center.registry.NameTakenException;
 import dev.dispatch.center.registry.PlannedTermination;
@@ -52,6 +53,7 @@ record FormController(
         TemplateRenderer templates,
         Cookies cookies,
         RequestAuditor audit,
+        ChangeAnnouncer changes,
         HttpServletRequest request) {
     private static final MediaType STREAM = MediaType.parseMediaType("text/vnd.turbo-stream.html");
 
@@ -165,6 +167,7 @@ record FormController(
         if (!undone) {
             return FormResult.TOO_LATE;
         }
+        changes.announceIfFewHeroes();
         return terminations.mayStillTerminate(id) ? FormResult.UNDONE_BUT_PLANNED : FormResult.UNDONE;
     }
 
@@ -210,6 +213,7 @@ record FormController(
                 () -> terminations.plan(selection),
                 result -> result.map(plan -> "%s (plan %s)".formatted(subject.apply(plan), plan.id()))
                         .orElse(null));
+        planned.ifPresent(plan -> changes.announceIfFewHeroes());
         return planned.map(plan -> new FlashMessage(FormResult.TERMINATING, subject.apply(plan), plan.id(), ""))
                 .orElseGet(() -> single == null
                         ? new FlashMessage(FormResult.NONE_SELECTED, "")

@@ -7,7 +7,6 @@ import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.WorkerPage;
 import dev.dispatch.grid.roster.WorkerOrder;
 import dev.dispatch.grid.roster.WorkerSnapshot;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -27,12 +26,14 @@ record HeroTable(HeroView view, WorkerPage page, List<Row> rows) {
         return new HeroTable(
                 view,
                 page,
-                page.content().stream().map(hero -> Row.of(hero, now, planned)).toList());
+                page.content().stream()
+                        .map(hero -> Row.of(hero, from.moves().origin(hero, now), planned))
+                        .toList());
     }
 
     public List<Column> columns() {
         return Stream.of(
-                        Stream.of(column("Name", "name"), column("Patrolling", "activity"), column("Health", "health")),
+                        Stream.of(column("Name", "name"), column("Activity", "activity"), column("Health", "health")),
                         Figure.IN_TABLE.stream().map(figure -> column(figure.title(), figure.field())),
                         Stream.of(
                                 column("Win rate", "winRate"),
@@ -93,16 +94,15 @@ record HeroTable(HeroView view, WorkerPage page, List<Row> rows) {
      *
      * @param worker the hero with its name and times
      * @param center the city where the hero lives
-     * @param moved whether the hero moved there in the last ten seconds
+     * @param origin the city from which the hero has just moved; null if it has not
      * @param ending the planned termination of the hero; null if there is none
      */
     record Row(
             WorkerSnapshot worker,
             Superhero hero,
             String center,
-            boolean moved,
+            @Nullable String origin,
             @Nullable PlannedTermination ending) {
-        private static final Duration JUST_NOW = Duration.ofSeconds(10);
 
         public List<Figure> figures() {
             return Figure.IN_TABLE;
@@ -112,12 +112,10 @@ record HeroTable(HeroView view, WorkerPage page, List<Row> rows) {
             return Instant.ofEpochMilli(worker.nextTurnAt());
         }
 
-        static Row of(LocatedWorker located, Instant now, List<PlannedTermination> planned) {
+        static Row of(LocatedWorker located, @Nullable String origin, List<PlannedTermination> planned) {
             WorkerSnapshot worker = located.worker();
             Superhero hero = Superhero.of(worker);
-            boolean moved =
-                    worker.epoch() > 0 && worker.homedAt() > now.minus(JUST_NOW).toEpochMilli();
-            return new Row(worker, hero, located.instance(), moved, PlannedTermination.of(worker, planned));
+            return new Row(worker, hero, located.instance(), origin, PlannedTermination.of(worker, planned));
         }
     }
 }

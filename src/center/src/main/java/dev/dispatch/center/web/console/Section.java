@@ -2,13 +2,13 @@ package dev.dispatch.center.web.console;
 
 import dev.dispatch.center.feed.FeedEvent;
 import dev.dispatch.center.history.HeroCount;
+import dev.dispatch.center.history.Timeline;
 import dev.dispatch.center.superhero.CountFormat;
 import dev.dispatch.center.web.EventTypes;
 import dev.dispatch.center.web.HeroView;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.roster.WorkerName;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,25 +29,31 @@ import org.springframework.web.util.UriUtils;
 public record Section(
         String id, String query, boolean queriesMembers, Function<Sections, Map<String, Object>> content) {
     private static final int EVENTS = 20;
-    private static final Duration TAKEOVER_SHOWN = Duration.ofSeconds(30);
 
     /** The sections of the page of the cluster that look the same in every view. */
     static final List<Section> COMMON = List.of(
             new Section("centers", "", false, Section::centers),
-            new Section("takeover", "", false, from -> {
-                var latest = from.centers().takeoverSummary(TAKEOVER_SHOWN);
-                return Map.of("takeover", latest.map(TakeoverBanner::of).orElse(TakeoverBanner.EMPTY));
-            }),
-            new Section(
-                    "charts",
-                    "",
-                    false,
-                    from -> Map.of(
-                            "charts",
-                            Chart.all(
-                                    from.history().latest().with(from.centers().takeovers())))));
+            new Section("takeover", "", false, Section::takeover),
+            new Section("charts", "", false, Section::charts));
 
-    /** Only this section shows the total, so that it is always the sum of the cards. Other sections are pushed at other moments. */
+    private static Map<String, Object> takeover(Sections from) {
+        return Map.of(
+                "takeover",
+                from.centers()
+                        .takeoverSummary(TakeoverBanner.SHOWN)
+                        .filter(summary -> !TakeoverBanner.isPremature(
+                                summary, from.centers().all()))
+                        .map(TakeoverBanner::of)
+                        .orElse(TakeoverBanner.EMPTY));
+    }
+
+    private static Map<String, Object> charts(Sections from) {
+        HeroCount count = from.counter().latest(); // first, to share the query of the cards
+        Timeline timeline = from.history().latest();
+        return Map.of("charts", Chart.all(timeline, from.readings().take(count, timeline)));
+    }
+
+    /** The total is in this section, so that it is always the sum of the cards. The table is pushed at other moments. */
     private static Map<String, Object> centers(Sections from) {
         HeroCount count = from.counter().latest();
         Gate gate = from.centers().instances().gate();
@@ -115,6 +121,11 @@ public record Section(
                                 "The topics are ",
                                 ", /topic/events?type=…, /topic/heroes?… and /topic/hero?name=…")));
         };
+    }
+
+    /** Whether it is the cards, the banner or the charts. These show the same facts, so they are refreshed together. */
+    public boolean isCommon() {
+        return COMMON.contains(this);
     }
 
     /** The STOMP destination of its pushes. */

@@ -5,6 +5,7 @@ import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.feed.EventFeed;
 import dev.dispatch.center.history.HeroCounter;
 import dev.dispatch.center.history.History;
+import dev.dispatch.center.history.Readings;
 import dev.dispatch.center.registry.HeroRegistry;
 import dev.dispatch.center.registry.PlannedTerminations;
 import dev.dispatch.center.store.EndedHeroes;
@@ -25,6 +26,8 @@ public record Sections(
         AloneCheck alone,
         HeroCounter counter,
         History history,
+        Readings readings,
+        RecentMoves moves,
         HeroRegistry registry,
         PlannedTerminations terminations,
         EventFeed feed,

@@ -1,8 +1,11 @@
 package dev.dispatch.center.web.console;
 
+import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.cluster.TakeoverSummary;
 import dev.dispatch.center.superhero.CountFormat;
+import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.roster.Placement;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -13,6 +16,17 @@ import java.util.stream.Stream;
  */
 record TakeoverBanner(String reason, String text, List<String> cities) {
     static final TakeoverBanner EMPTY = new TakeoverBanner("", "", List.of());
+
+    /** How long the page shows a move, in the banner and in the rows. */
+    static final Duration SHOWN = Duration.ofSeconds(30);
+
+    /** Whether the banner would say that a center left which is still shutting down. Its heroes move first. */
+    static boolean isPremature(TakeoverSummary summary, List<Center> present) {
+        return summary.reason() == Placement.Reason.LEAVE
+                && present.stream()
+                        .anyMatch(center -> center.state() == Instance.State.LEAVING
+                                && summary.from().contains(center.city()));
+    }
 
     static TakeoverBanner of(TakeoverSummary summary) {
         String from = list(summary.from());

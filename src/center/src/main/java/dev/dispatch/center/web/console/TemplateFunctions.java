@@ -5,6 +5,7 @@ import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.web.HeroPath;
 import java.util.List;
 import java.util.Locale;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.util.HtmlUtils;
 
@@ -23,6 +24,11 @@ final class TemplateFunctions {
 
     public static String eventClass(Enum<?> type) {
         return "event-" + type.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Whether the cards show that a center has ended. */
+    public static boolean hasEnded(UUID center, List<CenterCard> cards) {
+        return cards.stream().anyMatch(card -> card.center().id().equals(center) && card.isGone());
     }
 
     public static String heroPath(String name) {

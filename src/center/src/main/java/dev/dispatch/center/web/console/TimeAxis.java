@@ -17,8 +17,9 @@ record TimeAxis(long firstWindow, int windows) {
         return new TimeAxis(first, (int) (timeline.window() - first + 1));
     }
 
-    int indexOf(Sample sample) {
-        return (int) (sample.window() - firstWindow);
+    /** The second since the epoch at which a window ends. Its sample is drawn there. */
+    static long endOf(long window) {
+        return (window + 1) * Sample.WINDOW_MILLIS / 1_000;
     }
 
     /** For example "40 seconds" or "15 minutes". */

@@ -3,7 +3,9 @@ package dev.dispatch.center.web.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.cluster.Center;
+import dev.dispatch.center.cluster.TakeoverSummary;
 import dev.dispatch.grid.cluster.Instance;
+import dev.dispatch.grid.roster.Placement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -60,6 +62,22 @@ class CenterCardTests {
         assertThat(new CenterCard(center("Gotham", 0, 0), heroes, 100, Duration.ZERO, "None", cities, stored)
                         .consequence())
                 .isEqualTo(consequence);
+    }
+
+    @Test
+    void cardAndBannerSayLeftOnlyAfterTheShutdown() {
+        Center leaving = center("", Instance.State.LEAVING);
+        CenterCard left = new CenterCard(leaving, 0, 0, null, "None", List.of(), true);
+        TakeoverSummary moved = new TakeoverSummary(
+                Instant.EPOCH, List.of("Gotham"), List.of("Capitol"), 1, 0, Placement.Reason.LEAVE, true);
+
+        assertThat(card(leaving).state()).isEqualTo("leaving");
+        assertThat(TakeoverBanner.isPremature(moved, List.of(leaving))).isTrue();
+        assertThat(TemplateFunctions.hasEnded(leaving.id(), List.of(card(leaving))))
+                .isFalse();
+        assertThat(left.state()).isEqualTo("left");
+        assertThat(TakeoverBanner.isPremature(moved, List.of())).isFalse();
+        assertThat(TemplateFunctions.hasEnded(leaving.id(), List.of(left))).isTrue();
     }
 
     private static CenterCard card(Center center) {

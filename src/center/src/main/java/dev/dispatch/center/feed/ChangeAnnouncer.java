@@ -1,0 +1,86 @@
+package dev.dispatch.center.feed;
+
+import dev.dispatch.center.cluster.Center;
+import dev.dispatch.center.cluster.Centers;
+import dev.dispatch.center.cluster.Takeover;
+import dev.dispatch.center.registry.HeroEvent;
+import dev.dispatch.grid.cluster.Announcements;
+import dev.dispatch.grid.cluster.InstanceEvent;
+import dev.dispatch.grid.cluster.TaskFailures;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.stereotype.Component;
+import org.springframework.util.ErrorHandler;
+
+/**
+ * Tells all centers that their pages are out of date, at most ten times a second. Best effort: a page that misses this shows the change
+ * with its next regular refresh. Thread-safe.
+ */
+@Component
+public class ChangeAnnouncer {
+
+    /** The application event. Older centers can read its type, and ignore it. It is not added to the feed. */
+    public static final FeedEvent CHANGED = new FeedEvent(Instant.EPOCH, FeedEvent.Type.OTHER, "changed", null, null);
+
+    /** With more heroes, a refresh costs too much to follow their changes. */
+    private static final long MAX_HEROES = 10_000;
+
+    private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
+
+    private final Announcements announcements;
+    private final Centers centers;
+    private final ErrorHandler failures;
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private volatile boolean closed;
+    private volatile long nextAt = System.nanoTime();
+
+    ChangeAnnouncer(Announcements announcements, Centers centers, TaskFailures failures) {
+        this.announcements = announcements;
+        this.centers = centers;
+        this.failures = failures.of("feed");
+    }
+
+    /** For the changes that users make. Turns and falls happen all the time, so they wait for the regular refresh. */
+    @EventListener({
+        HeroEvent.Enlisted.class,
+        HeroEvent.BatchEnlisted.class,
+        HeroEvent.Terminated.class,
+        HeroEvent.BatchTerminated.class
+    })
+    public void announceIfFewHeroes() {
+        if (!scheduled.get() && centers.all().stream().mapToLong(Center::heroes).sum() <= MAX_HEROES) {
+            announce();
+        }
+    }
+
+    @EventListener({InstanceEvent.class, Takeover.class})
+    void announce() {
+        if (scheduled.compareAndSet(false, true)) {
+            CompletableFuture.delayedExecutor(nextAt - System.nanoTime(), TimeUnit.NANOSECONDS)
+                    .execute(this::send);
+        }
+    }
+
+    private void send() {
+        nextAt = System.nanoTime() + MIN_INTERVAL.toNanos();
+        scheduled.set(false);
+        try {
+            if (!closed) {
+                announcements.announce(CHANGED);
+            }
+        } catch (RuntimeException e) {
+            failures.handleError(e);
+        }
+    }
+
+    /** A context that is closing cannot publish events for much longer. */
+    @EventListener(ContextClosedEvent.class)
+    void close() {
+        closed = true;
+    }
+}
