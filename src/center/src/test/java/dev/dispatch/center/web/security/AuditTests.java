@@ -246,7 +246,7 @@ class AuditTests extends LoginCenterTest {
                     .valueStream()
                     .filter(each -> each.at("/data/outcome").asString().equals("SUCCESS"))
                     .findFirst()
-                    .orElseThrow();
+                    .orElseThrow(() -> new AssertionError("No change is audited yet"));
             assertThat(entry.path("type").asString()).isEqualTo(type);
             assertThat(entry.at("/data/subject").asString()).isEqualTo(subject);
             assertThat(entry.path("principal").asString()).isEqualTo("dispatcher");
