@@ -47,7 +47,7 @@ package dev.dispatch.worker;
  *
  * <ol>
  *   <li>The same {@code id}. An element with another {@code id} inherits nothing.
- *   <li>The element is unchanged.
+ *   <li>The element is unchanged, or nothing in its list has changed but the field {@code status}.
  *   <li>The same key. A key is a field whose values are unique in the collection: {@code sku}, {@code name},
  *       {@code title}, {@code email}, {@code url}, {@code uuid}, {@code key}, or a field such as {@code orderId}.
  *       Another unique field can take its place if all its values stay in their positions, like the days of a week.

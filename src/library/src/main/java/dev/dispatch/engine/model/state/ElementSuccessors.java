@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
  *
  * <ol>
  *   <li>The same {@code id}. No later sign pairs different ids.
- *   <li>The element is unchanged.
+ *   <li>The element is unchanged, or nothing in its list has changed but the field {@code status}.
  *   <li>The same key, which is a unique field such as {@code sku} or {@code orderId}; see {@link #findKey}.
  *   <li>The same position, if a list keeps its size and no paired element has moved.
  *   <li>Otherwise the same unique text. That is weak, because a status can pass from one element to another. Counts and
@@ -31,6 +31,7 @@ import tools.jackson.databind.JsonNode;
  * </ol>
  */
 final class ElementSuccessors {
+    private static final String STATUS = "status";
     private static final Pattern KEY = Pattern.compile(".*Id|(?i:name|title|email|url|uuid|key|.*[-_.]id)");
 
     /** A field whose values are unique in both arrays, with the former and the next index of each value that stays. */
@@ -54,9 +55,10 @@ final class ElementSuccessors {
         this.isSet = trees.isSet(known);
         this.pairs = new ElementPairs(known, next);
         if (known.size() == next.size()) {
+            boolean keepsOrder = !isSet && IntStream.range(0, known.size()).allMatch(this::isEqualExceptForStatus);
             // Of several equal elements, each stays in its place
             IntStream.of(pairs.unpairedLeft())
-                    .filter(index -> known.get(index).equals(next.get(index)))
+                    .filter(index -> keepsOrder || known.get(index).equals(next.get(index)))
                     .forEach(index -> pairs.add(index, index));
         }
         pairs.addEqual(index -> trees.fingerprint(known.get(index)), index -> trees.fingerprint(next.get(index)));
@@ -75,6 +77,18 @@ final class ElementSuccessors {
     boolean isDoubtful(int former) {
         String id = ElementPairs.idOf(known.get(former));
         return id == null ? !unpairedIds.isEmpty() : unpairedIds.contains(id);
+    }
+
+    /** If a status passes to the next step, that step can look like the former one in a new position. */
+    private boolean isEqualExceptForStatus(int index) {
+        JsonNode before = known.get(index);
+        JsonNode after = next.get(index);
+        return before.has(STATUS)
+                && after.has(STATUS)
+                && before.size() == after.size()
+                && before.propertyNames().stream()
+                        .allMatch(
+                                name -> name.equals(STATUS) || before.get(name).equals(after.path(name)));
     }
 
     private void pairChanged() {

@@ -355,6 +355,16 @@ class UnknownFieldsTests {
     }
 
     @Test
+    void stepsWithNothingButAStatusKeepTheirApprovers() {
+        record Bare(String status) {}
+        assertThat(turn(
+                        Bare[].class,
+                        "[{'status':'ACTIVE','approver':'ada'},{'status':'WAITING','approver':'bob'}]",
+                        any -> new Bare[] {new Bare("DONE"), new Bare("ACTIVE")}))
+                .isEqualTo("[{'status':'DONE','approver':'ada'},{'status':'ACTIVE','approver':'bob'}]");
+    }
+
+    @Test
     void textsThatDisagreeRecognizeNothing() {
         record Duty(String day, String place) {}
         assertThat(turn(Duty[].class, "[{'day':'Mon','place':'a','x':1},{'day':'Tue','place':'b','x':2}]", any ->
