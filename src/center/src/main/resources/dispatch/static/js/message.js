@@ -42,7 +42,10 @@ document.addEventListener("click", ({ target }) => {
   if (target.closest(FLOATING) && !target.closest("button") && getSelection().isCollapsed) hide();
 });
 
-document.addEventListener("keydown", ({ key }) => key === "Escape" && document.querySelector(FLOATING) && hide());
+document.addEventListener("keydown", ({ key }) => {
+  // Escape closes an open dialog first
+  if (key === "Escape" && document.querySelector(FLOATING) && !document.querySelector(":popover-open, dialog[open]")) hide();
+});
 
 document.addEventListener("turbo:submit-start", (event) => {
   pending.add(event.detail.formSubmission);

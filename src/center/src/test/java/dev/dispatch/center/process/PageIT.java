@@ -224,9 +224,13 @@ class PageIT {
             browser.visit("/?search=crowd&size=1");
             assertThat(browser.find(".elsewhere a").getAttribute("href"))
                     .isEqualTo(centers.get(2).url() + "/?search=crowd&size=1");
+            String metropolis = "#center-" + centers.get(1).idOf("Metropolis");
             shutDown(browser, centers.get(1).idOf("Metropolis"));
             browser.awaitText("h1", "Capitol Dispatcher");
-            // hidden if Metropolis has left already
+            String state = browser.find(metropolis + " .state").getDomProperty("textContent");
+            assertThat(browser.find("#message").isDisplayed())
+                    .as("the message is shown until the center has left")
+                    .isEqualTo(!"left".equals(state));
             assertThat(browser.find("#message").getDomProperty("textContent")).contains("Metropolis is shutting down");
             browser.awaitText("#heroes .pages", "Page 1 of 13");
             assertThat(processes.get(1).exitStatus()).isIn(0, 143);
