@@ -22,7 +22,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
 import org.springframework.web.server.ResponseStatusException;
 
-/** Starts each pattern, and reads its state. It is safe to repeat a request. */
+/** Starts each pattern, and reads its state. A repeated request starts nothing twice; a taken name gets 409. */
 @RestController
 class PatternsController {
     private final Workers<Tenant> tenants;
