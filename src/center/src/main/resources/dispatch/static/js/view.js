@@ -127,3 +127,8 @@ window.addEventListener(
   },
   true,
 );
+
+// A new visit cancels the one before, such as when the user goes back twice. Turbo expects that only until the headers have arrived
+window.addEventListener("unhandledrejection", (event) => {
+  if (event.reason?.name === "AbortError") event.preventDefault();
+});

@@ -70,6 +70,17 @@ class ViewNavigationBrowserTests {
     }
 
     @Test
+    void visitThatReplacesAHalfLoadedOneLogsNoError() {
+        browser.show("/").run("""
+                addEventListener("turbo:before-fetch-response", () => Turbo.visit("/?search=Listed"), { once: true });
+                Turbo.visit("/?size=10");
+                """);
+
+        browser.awaitText("#heroes caption", "4 superheroes matching “Listed”");
+        assertThat(browser.consoleMessages()).isEmpty();
+    }
+
+    @Test
     void pageIsSelectedByItsNumber() {
         browser.show("/?search=Listed&size=1").run("window.loadedOnce = true");
 
