@@ -58,12 +58,11 @@ public final class TurnLoop<S> {
     private final UnrecordedTurns unrecorded;
     private final ExchangeRounds rounds = new ExchangeRounds();
 
-    private boolean hasBean;
-    private boolean isApplicationReady;
+    private LoopPhase phase = LoopPhase.NEW;
+
+    /** See {@link Exchange#isStopping}. A stop can be announced in any phase. */
     private boolean isStopAnnounced;
-    private boolean isStopping;
-    private boolean isEndingTurns;
-    private boolean hasStopTimedOut;
+
     private boolean hasStepFailed;
 
     /** Each attempt has a fencing token, by which its roster recognizes the result. */
@@ -139,7 +138,7 @@ public final class TurnLoop<S> {
         monitor(now);
         long pause = sendDueExchanges(now);
         isIdle = links.isEmpty();
-        haveTurnsEnded = isEndingTurns && links.areIdle();
+        haveTurnsEnded = phase.isEnding() && links.areIdle();
         if (Math.abs(now - activeAt) < 2 * MONITOR_MILLIS) { // a last update of the metrics sees that nothing runs
             pause = Math.min(pause, MONITOR_MILLIS - Math.abs(now - monitoredAt));
         }
@@ -154,15 +153,16 @@ public final class TurnLoop<S> {
         links.refreshLocally();
         monitor(now);
         boolean canDeliver = client.gate().hasEnoughInstances();
-        if (isEndingTurns && !cluster.permit().isGranted() && canDeliver && !hasExchangeJustFailed(now)) {
+        if (phase.isEnding() && !cluster.permit().isGranted() && canDeliver && !hasExchangeJustFailed(now)) {
             links.forEach(link -> {
                 if (link.mustDeliver(now)) {
                     send(link, null, now);
                 }
             });
         }
-        haveTurnsEnded |=
-                isEndingTurns && cluster.permit().isDenied() && (canDeliver ? links.areIdle() : links.turnCount() == 0);
+        haveTurnsEnded |= phase.isEnding()
+                && cluster.permit().isDenied()
+                && (canDeliver ? links.areIdle() : links.turnCount() == 0);
         return RECHECK_MILLIS;
     }
 
@@ -176,8 +176,8 @@ public final class TurnLoop<S> {
      * more than its roster's share of the capacity. Returns the milliseconds until the next exchange is due.
      */
     private long sendDueExchanges(long now) {
-        long dueBy = isEndingTurns ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
-        boolean takesTurns = hasBean && !isEndingTurns && !cluster.isSuspended();
+        long dueBy = phase.isEnding() ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
+        boolean takesTurns = phase.beginsAttempts() && !cluster.isSuspended();
         int capacity = takesTurns ? executor.capacity(links) : 0;
         int share = executor.share(links.size());
         for (RosterLink link : links.byDeadline()) {
@@ -187,7 +187,7 @@ public final class TurnLoop<S> {
             }
             activeAt = !link.isIdle() || link.hasDueTurns(now) ? now : activeAt;
         }
-        long next = Math.max(links.nextExchangeAfter(dueBy), isEndingTurns ? now : rounds.nextRoundAt());
+        long next = Math.max(links.nextExchangeAfter(dueBy), phase.isEnding() ? now : rounds.nextRoundAt());
         return Math.min(next - now, executor.reserveRate(links, dueBy, takesTurns));
     }
 
@@ -204,7 +204,7 @@ public final class TurnLoop<S> {
                 takesSuspect,
                 kind.settings().awaitStore(),
                 isStoreReachable,
-                !isApplicationReady,
+                !phase.takesScheduledTurns() && !phase.isEnding(),
                 kind.isRecurring());
     }
 
@@ -213,7 +213,7 @@ public final class TurnLoop<S> {
         Instances instances = client.instances();
         Placement here = new Placement(instances.self().id(), instances.self().name(), Instant.ofEpochMilli(now));
         Exchange exchange = link.beginExchange(
-                here, instances, request, nextToken, cluster.permit().since(), isStopAnnounced || hasStopTimedOut);
+                here, instances, request, nextToken, cluster.permit().since(), isStopAnnounced);
         nextToken += (request == null ? 0 : request.limit()) + 1;
         client.rosters()
                 .exchange(link.key, exchange, watcher(link, exchange.firstToken()))
@@ -230,7 +230,7 @@ public final class TurnLoop<S> {
             return; // a newer exchange has replaced it
         }
         Permit permit = client.gate().permit();
-        boolean isLastDelivery = isEndingTurns && permit.isDenied();
+        boolean isLastDelivery = phase.isEnding() && permit.isDenied();
         if (!permit.isGrantedSince(exchange.epoch()) && !isLastDelivery) {
             retryExchangeLater(link); // an instance was lost, so a backup that lacks this exchange may take over
         } else if (failure != null) {
@@ -248,7 +248,7 @@ public final class TurnLoop<S> {
 
     private void startTurns(RosterLink link, Exchange.Answer answer) {
         List<RunningTurn<S>> turns = new ArrayList<>();
-        if (!isEndingTurns && link.isOwn()) {
+        if (!phase.isEnding() && link.isOwn()) {
             answer.due()
                     .forEach(worker -> turns.add(new RunningTurn<>(
                             kind, link.key, worker, link.attempts.withdrawn, keys, clock, client.nanoTime())));
@@ -271,16 +271,13 @@ public final class TurnLoop<S> {
         for (RunningTurn<?> turn = executor.pollEnded(now); turn != null; turn = executor.pollEnded(now)) {
             turn.control.abandon(); // matters only if an error keeps the link from taking the result
             RosterLink link = links.of(turn);
-            boolean hasFailed = turn.hasFailedUnexpectedly();
-            if (hasFailed && isStopping && !isEndingTurns) {
-                link.giveBackAfterMove(turn);
-            } else if (!isEndingTurns) {
-                link.addResult(
-                        turn, rounds.deliveryDeadline(turn.result().next().at(), now));
-            } else if (hasFailed) {
-                link.giveBack(turn); // the stop may have caused the failure, so another instance retries at once
+            if (!turn.hasFailedUnexpectedly() || !phase.excusesFailures()) {
+                long nextTurnAt = turn.result().next().at();
+                link.addResult(turn, phase.isEnding() ? now : rounds.deliveryDeadline(nextTurnAt, now));
+            } else if (phase.isEnding()) {
+                link.giveBack(turn); // another instance retries at once
             } else {
-                link.addResult(turn, now);
+                link.giveBackAfterMove(turn);
             }
             metrics.count(turn, now);
             if (!turn.isMessage()) {
@@ -334,7 +331,7 @@ public final class TurnLoop<S> {
 
     /** Says what may delay due turns; null if nothing is known, or if the delay is intended. */
     private @Nullable String describeBottleneck() {
-        if (!isApplicationReady || isEndingTurns || cluster.permit().isDenied()) {
+        if (!phase.takesScheduledTurns() || cluster.permit().isDenied()) {
             return null;
         }
         return client.gate().hasEnoughInstances()
@@ -372,18 +369,14 @@ public final class TurnLoop<S> {
     /** Handles only the mailboxes in which a {@code call} waits. For the time before {@link #takeTurns}, and after the turns have ended. */
     public void answerCallsOnly() {
         events.execute(() -> {
-            hasBean = true;
-            isApplicationReady = false;
-            isStopping = hasStopTimedOut; // an interrupted turn may still fail
-            isEndingTurns = false;
+            phase = phase.answerCallsOnly();
             haveTurnsEnded = false;
         });
     }
 
     void takeTurns() {
         events.execute(() -> {
-            hasBean = true;
-            isApplicationReady = true;
+            phase = phase.takeTurns();
             links.forEach(RosterLink::resync);
         });
     }
@@ -401,13 +394,13 @@ public final class TurnLoop<S> {
      * and the next owner repeats the turn.
      */
     public void beginStop() {
-        events.execute(() -> isStopping = true);
+        events.execute(() -> phase = phase.beginStop());
     }
 
     /** Begins no more turns. Running turns go on, and their results are still delivered. */
     public void endTurns() {
         events.execute(() -> {
-            isEndingTurns = true;
+            phase = phase.endTurns();
             links.forEach(RosterLink::flush);
             cancelQueued();
         });
@@ -416,7 +409,8 @@ public final class TurnLoop<S> {
     /** Interrupts the turns that still run, because this instance stops. */
     public void interruptTurns() {
         events.execute(() -> {
-            hasStopTimedOut = true; // the rosters learn it, so a turn that ignores its interrupt counts as no crash
+            phase = phase.interruptTurns();
+            isStopAnnounced = true; // so a turn that ignores its interrupt counts as no crash
             interrupt("Interrupted, as its instance stopped");
         });
     }
@@ -424,8 +418,7 @@ public final class TurnLoop<S> {
     /** Notes that the stop was only a pause. Must precede the next {@link #takeTurns}. */
     public void resume() {
         events.execute(() -> {
-            isStopping = false;
-            hasStopTimedOut = false;
+            isStopAnnounced = false;
             metrics.resume(clock.millis());
         });
     }
