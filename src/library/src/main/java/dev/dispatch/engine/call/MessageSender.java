@@ -2,7 +2,7 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
-import dev.dispatch.engine.model.MessageHandler.SendResult;
+import dev.dispatch.engine.model.MessageIntake.SendResult;
 import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;

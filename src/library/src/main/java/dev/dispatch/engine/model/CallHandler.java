@@ -28,7 +28,7 @@ public final class CallHandler {
     private final WorkerLifecycle lifecycle;
     private final ChangeTracker changes;
     private final DueTurns dueTurns;
-    private final MessageHandler messages;
+    private final Succession succession;
     private final RosterStatistics statistics;
     private final TurnLoopNotifier home;
 
@@ -38,7 +38,7 @@ public final class CallHandler {
             WorkerLifecycle lifecycle,
             ChangeTracker changes,
             DueTurns dueTurns,
-            MessageHandler messages,
+            Succession succession,
             RosterStatistics statistics,
             TurnLoopNotifier home) {
         this.roster = roster;
@@ -46,7 +46,7 @@ public final class CallHandler {
         this.lifecycle = lifecycle;
         this.changes = changes;
         this.dueTurns = dueTurns;
-        this.messages = messages;
+        this.succession = succession;
         this.statistics = statistics;
         this.home = home;
     }
@@ -70,7 +70,7 @@ public final class CallHandler {
                 byName.keySet(),
                 now,
                 (name, enlistedAt) -> lifecycle.enlist(Objects.requireNonNull(byName.get(name)), enlistedAt, now));
-        byName.keySet().forEach(messages::keepWorker);
+        byName.keySet().forEach(succession::keepWorker);
         return enlisted;
     }
 
@@ -99,7 +99,7 @@ public final class CallHandler {
         deferWakeUp(now);
         statistics.recordWaitIfOverdue(slot, now);
         lifecycle.update(slot, entry, state, isEqual, next, now);
-        messages.keepWorker(name);
+        succession.keepWorker(name);
         return remember(command, UpdateResult.MADE);
     }
 

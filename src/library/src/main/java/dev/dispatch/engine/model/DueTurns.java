@@ -29,7 +29,7 @@ final class DueTurns {
     private final WorkerLifecycle lifecycle;
     private final ChangeTracker changes;
     private final RunningAttempts attempts;
-    private final MessageHandler messages;
+    private final RepeatFilter repeats;
     private final RosterStatistics statistics;
 
     /** The workers that the last hand-out skipped because the store did not have a call yet. */
@@ -42,13 +42,13 @@ final class DueTurns {
             WorkerLifecycle lifecycle,
             ChangeTracker changes,
             RunningAttempts attempts,
-            MessageHandler messages,
+            RepeatFilter repeats,
             RosterStatistics statistics) {
         this.workers = workers;
         this.lifecycle = lifecycle;
         this.changes = changes;
         this.attempts = attempts;
-        this.messages = messages;
+        this.repeats = repeats;
         this.statistics = statistics;
     }
 
@@ -104,7 +104,7 @@ final class DueTurns {
                         exchange.firstToken() + due.size(),
                         exchange,
                         message,
-                        message != null && messages.isRepeat(message, now));
+                        message != null && repeats.isRepeat(message, now));
                 due.add(workers.asStored(slot));
                 if (changes.recordsAttemptsOf(entry)) {
                     changes.save(slot);

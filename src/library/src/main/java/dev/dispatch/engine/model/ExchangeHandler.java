@@ -16,7 +16,7 @@ final class ExchangeHandler {
     private final RunningAttempts attempts;
     private final DueTurns dueTurns;
     private final OutboxHandler outbox;
-    private final MessageHandler messages;
+    private final RosterMail mail;
     private final VersionClock versions;
     private final TurnLoopNotifier home;
 
@@ -31,7 +31,7 @@ final class ExchangeHandler {
             RunningAttempts attempts,
             DueTurns dueTurns,
             OutboxHandler outbox,
-            MessageHandler messages,
+            RosterMail mail,
             VersionClock versions,
             TurnLoopNotifier home) {
         this.roster = roster;
@@ -39,7 +39,7 @@ final class ExchangeHandler {
         this.attempts = attempts;
         this.dueTurns = dueTurns;
         this.outbox = outbox;
-        this.messages = messages;
+        this.mail = mail;
         this.versions = versions;
         this.home = home;
     }
@@ -73,12 +73,12 @@ final class ExchangeHandler {
 
         // The answer has the next deadline, so the changes below need no announcement
         home.beginExchange(watcher);
-        messages.expire(exchange.now());
+        mail.expire(exchange.now());
         long[] revoked = attempts.reconcile(exchange);
         Answer answer = dueTurns.handOut(exchange, request, revoked)
                 .with(
-                        messages.takeNews(exchange.now()),
-                        Math.min(messages.nextCleanupAt(), messages.followUps().nextReportAt()));
+                        mail.takeNews(exchange.now()),
+                        Math.min(mail.nextCleanupAt(), mail.followUps().nextReportAt()));
         home.attach(watcher, answer.nextTurnAt());
 
         if (watcher != null && !wasWatched) {

@@ -48,7 +48,7 @@ final class MailMerge {
         this.merged = merged;
     }
 
-    void add(Roster side, MessageHandler.Snapshot mail) {
+    void add(Roster side, MailSnapshot mail) {
         Predicate<MailChange> hasWon = change -> hasWon(side, change.name());
         for (Envelope envelope : mail.messages()) {
             Envelope kept =
@@ -77,7 +77,7 @@ final class MailMerge {
                                 == WorkerEntry.of(winner).revision());
     }
 
-    MessageHandler.Snapshot result() {
+    MailSnapshot result() {
         List<Envelope> ordered = messages.values().stream()
                 .sorted(Comparator.comparing((Envelope each) -> !isRunning(each))
                         .thenComparingLong(Envelope::position)
@@ -87,8 +87,7 @@ final class MailMerge {
                 .toList();
         keys.sort(Comparator.comparingLong(UsedKey::expiresAt));
         replies.sort(Comparator.comparingLong(Reply::at));
-        return new MessageHandler.Snapshot(
-                ordered, lastPosition, replies, keys, followUps, receipts, List.copyOf(unreported));
+        return new MailSnapshot(ordered, lastPosition, replies, keys, followUps, receipts, List.copyOf(unreported));
     }
 
     /** A running message must stay the first in its mailbox. */

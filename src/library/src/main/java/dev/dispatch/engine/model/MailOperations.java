@@ -25,13 +25,13 @@ public final class MailOperations {
 
     private final EntryColumns workers;
     private final Mailboxes mailboxes;
-    private final MessageHandler messages;
+    private final RosterMail mail;
     private final ChangeTracker changes;
 
-    MailOperations(EntryColumns workers, MessageHandler messages, ChangeTracker changes) {
+    MailOperations(EntryColumns workers, RosterMail mail, ChangeTracker changes) {
         this.workers = workers;
         this.mailboxes = workers.mailboxes;
-        this.messages = messages;
+        this.mail = mail;
         this.changes = changes;
     }
 
@@ -41,7 +41,7 @@ public final class MailOperations {
     }
 
     public Stream<Envelope> deadLetters() {
-        return mailboxes.deadLetters().stream().filter(each -> !messages.isHidden(each));
+        return mailboxes.deadLetters().stream().filter(each -> !mail.outcomes().isHidden(each));
     }
 
     /** Waiting messages come in the order of their mailboxes, and dead letters in any order. */
@@ -58,19 +58,21 @@ public final class MailOperations {
     private Stream<Envelope> deadLetters(Set<UUID> ids) {
         return ids.isEmpty()
                 ? deadLetters()
-                : ids.stream().map(mailboxes::findDeadLetter).filter(each -> each != null && !messages.isHidden(each));
+                : ids.stream()
+                        .map(mailboxes::findDeadLetter)
+                        .filter(each -> each != null && !mail.outcomes().isHidden(each));
     }
 
     public MailCount count() {
         return new MailCount(
                 mailboxes.waiting(),
                 mailboxes.oldestSentAt(),
-                mailboxes.deadLetters().size() - messages.countHidden());
+                mailboxes.deadLetters().size() - mail.outcomes().countHidden());
     }
 
     /**
      * Moves a dead letter to the end of its mailbox, or makes the retry of a first message due now. Returns false if there is no such message, or
-     * if {@link MessageHandler#send} would refuse it. The caller brings the body, which the roster may have left to the store.
+     * if {@link MessageIntake#send} would refuse it. The caller brings the body, which the roster may have left to the store.
      */
     public boolean retry(Message message, @Nullable NewWorker initial, int limit, long now) {
         String name = message.name();
@@ -79,14 +81,14 @@ public final class MailOperations {
             return false;
         }
         if (envelope.equals(mailboxes.first(name))) {
-            messages.replaceFirst(envelope.postponed(envelope.failure(), Math.min(envelope.dueAt(), now)));
+            mail.writer().replaceFirst(envelope.postponed(envelope.failure(), Math.min(envelope.dueAt(), now)));
             return true;
         }
-        if (!envelope.isDead() || messages.check(name, initial, limit) != MessageHandler.SendResult.ACCEPTED) {
+        if (!envelope.isDead() || mail.intake().check(name, initial, limit) != MessageIntake.SendResult.ACCEPTED) {
             return false;
         }
         mailboxes.remove(envelope);
-        changes.mailChanged(messages.append(message, initial, now));
+        changes.mailChanged(mail.intake().append(message, initial, now));
         return true;
     }
 
@@ -106,10 +108,10 @@ public final class MailOperations {
         if (envelope == null) {
             return false;
         }
-        messages.remove(envelope);
-        messages.reply(envelope.message(), 0, null, "An operator has discarded the message", now);
+        mail.writer().remove(envelope);
+        mail.outcomes().reply(envelope.message(), 0, null, "An operator has discarded the message", now);
         if (envelope.status() == Envelope.Status.CREATING) {
-            messages.undoCreation(name, now);
+            mail.succession().undoCreation(name, now);
         }
         return true;
     }
@@ -126,7 +128,7 @@ public final class MailOperations {
     private @Nullable Envelope findIdle(String name, UUID id) {
         Envelope dead = mailboxes.findDeadLetter(id);
         if (dead != null) {
-            return dead.name().equals(name) && !messages.isHidden(dead) ? dead : null;
+            return dead.name().equals(name) && !mail.outcomes().isHidden(dead) ? dead : null;
         }
         int slot = workers.find(name);
         int running = slot != NameIndex.ABSENT && workers.entry(slot).isReceiving() ? 1 : 0;

@@ -16,16 +16,16 @@ final class RosterClock {
     private final ProcessedCommands commands;
     private final EntryColumns workers;
     private final WorkerLifecycle lifecycle;
-    private final MessageHandler messages;
+    private final RosterMail mail;
 
     /** How far the wall clock is ahead of the cluster. It is unknown after a load or a merge. */
     private long offset = UNKNOWN;
 
-    RosterClock(ProcessedCommands commands, EntryColumns workers, WorkerLifecycle lifecycle, MessageHandler messages) {
+    RosterClock(ProcessedCommands commands, EntryColumns workers, WorkerLifecycle lifecycle, RosterMail mail) {
         this.commands = commands;
         this.workers = workers;
         this.lifecycle = lifecycle;
-        this.messages = messages;
+        this.mail = mail;
     }
 
     void set(long wallTime, long clusterTime) {
@@ -33,7 +33,7 @@ final class RosterClock {
         long step = offset == UNKNOWN ? 0 : wallTime - clusterTime - offset;
         if (offset == UNKNOWN || Math.abs(step) > WorkerRoster.MIN_CLOCK_STEP_MILLIS) {
             offset = wallTime - clusterTime;
-            messages.shiftTimes(step, wallTime);
+            mail.shiftTimes(step, wallTime);
             for (int slot = 0; slot < workers.size(); slot++) {
                 WorkerEntry entry = workers.entryIfUnpacked(slot);
                 if (entry != null) {

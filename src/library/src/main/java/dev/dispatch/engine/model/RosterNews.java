@@ -9,8 +9,8 @@ import java.util.List;
  *
  * @param gaveUp the workers whose turns have used up their attempts, or have crashed too often
  * @param replies for waiting callers. With a store, the next save sends them too
- * @param hasFollowUps whether a roster without a store has {@linkplain MessageHandler#followUps follow-ups}. An answer says so for new ones, and then once a second.
- *     With a store, whether it has {@linkplain MessageHandler#unchecked keys to check}
+ * @param hasFollowUps whether a roster without a store has {@linkplain RosterMail#followUps follow-ups}. An answer says so for new ones, and then once a second.
+ *     With a store, whether it has {@linkplain MessageOutcomes#unchecked keys to check}
  */
 public record RosterNews(List<Envelope> deadLetters, List<GaveUp> gaveUp, List<Reply> replies, boolean hasFollowUps) {
 

@@ -21,7 +21,7 @@ import java.util.function.BinaryOperator;
 final class RunningAttempts {
     private final EntryColumns workers;
     private final WorkerLifecycle lifecycle;
-    private final MessageHandler messages;
+    private final RosterMail mail;
     private final RosterStatistics statistics;
     private final TurnLoopNotifier home;
     private final CrashSuspicion suspicion = new CrashSuspicion();
@@ -35,12 +35,12 @@ final class RunningAttempts {
     RunningAttempts(
             EntryColumns workers,
             WorkerLifecycle lifecycle,
-            MessageHandler messages,
+            RosterMail mail,
             RosterStatistics statistics,
             TurnLoopNotifier home) {
         this.workers = workers;
         this.lifecycle = lifecycle;
-        this.messages = messages;
+        this.mail = mail;
         this.statistics = statistics;
         this.home = home;
     }
@@ -80,11 +80,11 @@ final class RunningAttempts {
         if (result.outcome() == TurnResult.Outcome.OUT_OF_MEMORY) {
             crash(slot, entry, now);
         } else if (entry.isReceiving()) {
-            messages.endAttempt(slot, entry, result, now);
+            mail.results().endAttempt(slot, entry, result, now);
         } else {
             endTurn(slot, entry, result, now, mustSave || result.effects() != null);
         }
-        messages.commitEffects(result, now);
+        mail.results().commitEffects(result, now);
         if (entry.crashes() > 0) {
             home.askForSave(); // or the crash of the next suspect would count for this worker, too
         }
@@ -125,11 +125,12 @@ final class RunningAttempts {
     private void crash(int slot, WorkerEntry entry, long now) {
         lifecycle.crash(slot, entry, now);
         if (entry.isSuspect() && entry.isReceiving()) {
-            messages.giveUpFirst(
-                    slot,
-                    "An instance ended or ran out of memory during this message, " + (entry.crashes() + 1)
-                            + " times in a row",
-                    now);
+            mail.outcomes()
+                    .giveUpFirst(
+                            slot,
+                            "An instance ended or ran out of memory during this message, " + (entry.crashes() + 1)
+                                    + " times in a row",
+                            now);
         } else if (entry.isSuspect()) {
             int crashes = entry.crashes() + 1;
             home.reportGaveUp(

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@link WorkerLifecycle} is the state machine of a worker. Read it first.
- *   <li>{@link CallHandler}, {@link MessageHandler}, {@link ExchangeHandler} and {@link OutboxHandler} turn commands into its events.
+ *   <li>{@link CallHandler}, {@link RosterMail}, {@link ExchangeHandler} and {@link OutboxHandler} turn commands into its events.
  *   <li>{@link EntryColumns} holds the workers, and {@link ChangeTracker} records what the store needs.
  * </ul>
  *
@@ -81,7 +81,7 @@ public final class WorkerRoster extends Roster {
     private final ChangeTracker changes;
     private final RosterStatistics statistics;
     private final WorkerLifecycle lifecycle;
-    private final MessageHandler messages;
+    private final RosterMail mail;
     private final RunningAttempts attempts;
     private final DueTurns dueTurns;
     private final OutboxHandler outbox;
@@ -105,13 +105,13 @@ public final class WorkerRoster extends Roster {
         changes = new ChangeTracker(workers, log);
         statistics = new RosterStatistics(workers, versions, traces);
         lifecycle = new WorkerLifecycle(this, workers, changes, versions, traces);
-        messages = new MessageHandler(this, workers, lifecycle, changes, statistics, home);
-        attempts = new RunningAttempts(workers, lifecycle, messages, statistics, home);
-        dueTurns = new DueTurns(workers, lifecycle, changes, attempts, messages, statistics);
+        mail = new RosterMail(this, workers, lifecycle, changes, statistics, home);
+        attempts = new RunningAttempts(workers, lifecycle, mail, statistics, home);
+        dueTurns = new DueTurns(workers, lifecycle, changes, attempts, mail.repeats(), statistics);
         outbox = new OutboxHandler(workers, lifecycle, changes);
-        clock = new RosterClock(processedCommands(), workers, lifecycle, messages);
-        exchanges = new ExchangeHandler(this, clock, attempts, dueTurns, outbox, messages, versions, home);
-        calls = new CallHandler(this, workers, lifecycle, changes, dueTurns, messages, statistics, home);
+        clock = new RosterClock(processedCommands(), workers, lifecycle, mail);
+        exchanges = new ExchangeHandler(this, clock, attempts, dueTurns, outbox, mail, versions, home);
+        calls = new CallHandler(this, workers, lifecycle, changes, dueTurns, mail.succession(), statistics, home);
     }
 
     /**
@@ -126,7 +126,7 @@ public final class WorkerRoster extends Roster {
 
     /** Must follow the last worker and message of a load. */
     public void finishLoad(LoadCause cause, long now) {
-        messages.finishLoad(now);
+        mail.finishLoad(now);
         attempts.finishLoad(cause, now);
         changes.recordsUntil =
                 cause != LoadCause.START && !saveLog().storedMark().equals(Mark.NONE) ? NEVER : 0;
@@ -150,7 +150,7 @@ public final class WorkerRoster extends Roster {
     @Override
     public int terminate(UUID command, WorkerSelection selection, long now) {
         if (selection.filter() == null && processedCommands().answerTo(command) == null) {
-            messages.terminateSuccessors(selection.selectsName(), now);
+            mail.succession().terminateSuccessors(selection.selectsName(), now);
         }
         return super.terminate(command, selection, now);
     }
@@ -164,17 +164,17 @@ public final class WorkerRoster extends Roster {
         }
         String name = workers.name[slot];
         lifecycle.terminate(slot, entry, now);
-        messages.giveUpAll(name, MessageHandler.TERMINATED, now);
+        mail.succession().giveUpAll(name, Succession.TERMINATED, now);
     }
 
     // Messages
 
-    public MessageHandler messages() {
-        return messages;
+    public RosterMail mail() {
+        return mail;
     }
 
     public MailOperations mailOperations() {
-        return new MailOperations(workers, messages, changes);
+        return new MailOperations(workers, mail, changes);
     }
 
     // Turns
@@ -193,7 +193,7 @@ public final class WorkerRoster extends Roster {
     public long nextDueAt() {
         long next =
                 size() == 0 ? super.nextDueAt() : Math.min(workers.deadlines.earliest(), attempts.earliestRevived());
-        return Math.min(next, messages.nextCleanupAt());
+        return Math.min(next, mail.nextCleanupAt());
     }
 
     @Override
@@ -236,7 +236,7 @@ public final class WorkerRoster extends Roster {
      * @param found the mark that the store had at some time in this epoch of the member list
      */
     public SaveLog.Comparison compare(Mark known, Mark found, long epoch) {
-        messages.wakeForSaved(found);
+        mail.intake().wakeForSaved(found);
         SaveLog.Comparison comparison = saveLog().compare(known, found, epoch, workers.mailboxes);
         home.announceDeadline(workers.deadlines.earliest());
         return comparison;
@@ -270,7 +270,7 @@ public final class WorkerRoster extends Roster {
     // Statistics
 
     public Count count() {
-        return statistics.count(mailOperations().count(), bookkeepingBytes() + messages.heapBytes(length -> 0));
+        return statistics.count(mailOperations().count(), bookkeepingBytes() + mail.heapBytes(length -> 0));
     }
 
     /** Estimates the heap of this replica. {@code padding} gives the heap that an array of some length wastes. */
@@ -279,7 +279,7 @@ public final class WorkerRoster extends Roster {
         long ended = changes.hasStore() ? saveLog().bytesOfEnded(padding) : 0;
         return new RosterBytes(
                 statistics.count(MailCount.NONE, bookkeepingBytes() + ended).bytes() + statistics.padding(padding),
-                messages.heapBytes(padding) - dead,
+                mail.heapBytes(padding) - dead,
                 dead);
     }
 
@@ -331,7 +331,7 @@ public final class WorkerRoster extends Roster {
                 exchanges.latestTokens(),
                 statistics.recentlyEnded(),
                 statistics.activityRows(),
-                messages.snapshot());
+                mail.snapshot());
     }
 
     /** Restores a replica. The roster takes over the arrays of the snapshot. */
@@ -340,7 +340,7 @@ public final class WorkerRoster extends Roster {
         WorkerRoster roster = new WorkerRoster(log, new TurnLoopNotifier());
         roster.load(snapshot);
         roster.workers.restore(extras);
-        roster.messages.restore(extras.mail());
+        roster.mail.restore(extras.mail());
         roster.versions.setInMinority(extras.isInMinority());
         roster.clock.restore(extras);
         roster.changes.recordsUntil = extras.recordsUntil();
@@ -360,13 +360,13 @@ public final class WorkerRoster extends Roster {
         WorkerRoster merged = new WorkerRoster();
         merged.mergeSides(this, other);
         merged.statistics.merge(statistics, other.statistics);
-        MailMerge mail = new MailMerge(merged);
+        MailMerge merge = new MailMerge(merged);
         for (WorkerRoster side : List.of(this, other)) {
             merged.attempts.merge(side.attempts);
             merged.exchanges.merge(side.exchanges);
-            mail.add(side, side.messages.snapshot());
+            merge.add(side, side.mail.snapshot());
         }
-        merged.messages.restore(mail.result());
+        merged.mail.restore(merge.result());
         return merged;
     }
 }

@@ -36,4 +36,4 @@ public record WorkerRosterSnapshot(
         long[] latestTokens,
         List<WorkerSnapshot> recentlyEnded,
         int[] activity,
-        MessageHandler.Snapshot mail) {}
+        MailSnapshot mail) {}

@@ -55,7 +55,7 @@ final class WorkerRowLoader {
                 empty.keySet(),
                 MessageTable.LOADED_COLUMNS,
                 (row, index) -> MessageTable.read(row),
-                (id, message) -> rosters.apply(id).messages().restore(message),
+                (id, message) -> rosters.apply(id).mail().restore(message),
                 complete -> receiver.accept(Map.of()));
         RosterPages.WORKERS.<Optional<WorkerSnapshot>>read(
                 database,

@@ -61,7 +61,8 @@ class MailboxTests {
 
     /** The text is also the idempotency key. */
     private int send(String text, Message.@Nullable Caller caller) {
-        return roster.messages()
+        return roster.mail()
+                .intake()
                 .send(
                         new Message(UUID.randomUUID(), "Ada", text, new byte[0], text, now, null, caller),
                         ADA,
@@ -151,18 +152,18 @@ class MailboxTests {
     }
 
     private Message awaitingSuccessor() {
-        return roster.messages().awaitingSuccessor().findFirst().orElseThrow();
+        return roster.mail().succession().awaitingSuccessor().findFirst().orElseThrow();
     }
 
     @Test
     void onlyAMessageThatIsNoRepeatCreatesASuccessor() {
         Message repeat = finishBefore("repeat", "new");
-        roster.messages().passOn(repeat, KeyCheck.STORED, ADA, now);
-        roster.messages().passOn(repeat, KeyCheck.STORED, ADA, now);
+        roster.mail().succession().passOn(repeat, KeyCheck.STORED, ADA, now);
+        roster.mail().succession().passOn(repeat, KeyCheck.STORED, ADA, now);
         assertThat(roster.find("Ada")).isNull();
         assertThat(waiting()).containsExactly("new");
 
-        roster.messages().passOn(awaitingSuccessor(), KeyCheck.NONE, ADA, now);
+        roster.mail().succession().passOn(awaitingSuccessor(), KeyCheck.NONE, ADA, now);
         handle();
         assertThat(waiting()).isEmpty();
     }
@@ -172,7 +173,7 @@ class MailboxTests {
         Message first = finishBefore("a");
         List<Envelope> saved = checkpoint().mail().messages();
         roster = WorkerRoster.stored(Mark.NONE, 8);
-        saved.forEach(roster.messages()::restore);
+        saved.forEach(roster.mail()::restore);
         roster.finishLoad(LoadCause.CRASH, now);
 
         assertThat(awaitingSuccessor().id()).isEqualTo(first.id());
@@ -186,12 +187,12 @@ class MailboxTests {
         roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), now);
         List<Envelope> saved = checkpoint().mail().messages();
         roster = WorkerRoster.stored(Mark.NONE, 8);
-        saved.forEach(roster.messages()::restore);
+        saved.forEach(roster.mail()::restore);
         roster.finishLoad(LoadCause.CRASH, now);
         assertThat(deadLetters()).isEmpty();
-        assertThat(roster.messages().takeNews(now).hasFollowUps()).isTrue();
+        assertThat(roster.mail().takeNews(now).hasFollowUps()).isTrue();
 
-        roster.messages().settle(saved.get(0).id(), isRepeat ? KeyCheck.STORED : KeyCheck.NONE, now);
+        roster.mail().repeats().settle(saved.get(0).id(), isRepeat ? KeyCheck.STORED : KeyCheck.NONE, now);
 
         assertThat(deadLetters()).hasSize(isRepeat ? 0 : 1);
         assertThat(checkpoint().mail().messages())
@@ -204,11 +205,11 @@ class MailboxTests {
         useStore();
         for (String text : List.of("new", "repeat")) {
             Message message = new Message(UUID.randomUUID(), "Ada", text, new byte[0], text, now, null, null);
-            roster.messages().forward(message, ADA, KeyCheck.FAILED, 10, now);
+            roster.mail().intake().forward(message, ADA, KeyCheck.FAILED, 10, now);
         }
         assertThat(roster.find("Ada")).isNull();
 
-        roster.messages().passOn(awaitingSuccessor(), KeyCheck.NONE, ADA, now);
+        roster.mail().succession().passOn(awaitingSuccessor(), KeyCheck.NONE, ADA, now);
         handle();
         end(begin(), Outcome.DUPLICATE);
 
@@ -231,8 +232,8 @@ class MailboxTests {
     void terminatePreventsASuccessor() {
         Message first = finishBefore("a");
         roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), now);
-        roster.messages().passOn(first, KeyCheck.NONE, ADA, now);
-        roster.messages().settle(first.id(), KeyCheck.NONE, now);
+        roster.mail().succession().passOn(first, KeyCheck.NONE, ADA, now);
+        roster.mail().repeats().settle(first.id(), KeyCheck.NONE, now);
 
         assertThat(roster.find("Ada")).isNull();
         assertThat(deadLetters()).containsExactly("a");
@@ -242,7 +243,7 @@ class MailboxTests {
     void enlistedWorkerTakesOverTheMailboxOfAFinishedOne() {
         finishBefore("repeat");
         roster.calls().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ADA)), now);
-        assertThat(roster.messages().awaitingSuccessor()).isEmpty();
+        assertThat(roster.mail().succession().awaitingSuccessor()).isEmpty();
         end(begin(), Outcome.DUPLICATE);
 
         assertThat(roster.find("Ada")).isNotNull();
@@ -379,7 +380,7 @@ class MailboxTests {
         Message message = new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, ahead, null, null);
         roster.restore(
                 new WorkerSnapshot("Ada", new WorkerEntry(new byte[0], NEVER, ahead), 1, 0, Roster.NEVER, 0, null));
-        roster.messages()
+        roster.mail()
                 .restore(new Envelope(message, 1, Envelope.Status.WAITING, ahead).failed("No", ahead + 500, ahead));
 
         roster.finishLoad(LoadCause.START, now);
@@ -393,7 +394,8 @@ class MailboxTests {
     void holdKeepsItsLengthWhenTheClockStepsBack() {
         long ahead = now + 3_600_000;
         roster.setTime(ahead, now);
-        roster.messages()
+        roster.mail()
+                .intake()
                 .send(
                         new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, ahead, null, null),
                         ADA,
@@ -439,7 +441,8 @@ class MailboxTests {
         end(running, Outcome.GAVE_UP);
         assertThat(deadLetters()).isEmpty();
         if (claims) {
-            roster.messages()
+            roster.mail()
+                    .outcomes()
                     .claim(
                             Objects.requireNonNull(running.runningAttempt().message())
                                     .id(),
@@ -475,7 +478,7 @@ class MailboxTests {
         roster.extras()
                 .mail()
                 .messages()
-                .forEach(each -> roster.messages().forward(each.message(), ADA, KeyCheck.NONE, 10, now));
+                .forEach(each -> roster.mail().intake().forward(each.message(), ADA, KeyCheck.NONE, 10, now));
 
         assertThat(waiting()).containsExactly("b");
         assertThat(deadLetters()).containsExactly("a");
@@ -489,7 +492,7 @@ class MailboxTests {
         commit(first);
         handle();
 
-        roster.messages().forward(first.mail().messages().get(0).message(), ADA, KeyCheck.NONE, 10, now);
+        roster.mail().intake().forward(first.mail().messages().get(0).message(), ADA, KeyCheck.NONE, 10, now);
         end(begin(), Outcome.DUPLICATE);
 
         assertThat(checkpoint().mail().removed()).hasSize(1);
@@ -514,13 +517,14 @@ class MailboxTests {
         roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), now);
         roster = copy();
 
-        assertThat(roster.messages().takeNews(now).deadLetters()).hasSize(1);
-        assertThat(roster.messages().takeNews(now).deadLetters()).isEmpty();
+        assertThat(roster.mail().takeNews(now).deadLetters()).hasSize(1);
+        assertThat(roster.mail().takeNews(now).deadLetters()).isEmpty();
     }
 
     @Test
     void bulkActionSparesAnOldMessageThatArrivesLate() {
-        roster.messages()
+        roster.mail()
+                .intake()
                 .forward(
                         new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, now - 500, null, null),
                         ADA,

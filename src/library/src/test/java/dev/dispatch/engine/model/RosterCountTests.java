@@ -71,7 +71,7 @@ class RosterCountTests {
             case 0, 1 -> roster.calls().enlist(id, NewWorkers.of(List.of(worker)), now);
             case 2 -> roster.terminate(id, selection, now);
             case 3, 4 -> roster.calls().control(id, selection, oneOf(List.of(Control.values())), now);
-            case 5, 6, 7 -> roster.messages().send(message(id, name), worker, KeyCheck.NONE, 5, now);
+            case 5, 6, 7 -> roster.mail().intake().send(message(id, name), worker, KeyCheck.NONE, 5, now);
             case 8 ->
                 roster.mailOperations()
                         .deadLetters()
@@ -129,7 +129,7 @@ class RosterCountTests {
 
     private Count scan() {
         List<WorkerEntry> entries = List.of(roster.extras().entries());
-        long bytes = roster.bookkeepingBytes() + roster.messages().heapBytes(length -> 0);
+        long bytes = roster.bookkeepingBytes() + roster.mail().heapBytes(length -> 0);
         for (WorkerSnapshot worker : roster.living()) {
             bytes += heapBytes(worker) + (WorkerEntry.of(worker).failure() == null ? 0 : RosterStatistics.DETAIL_BYTES);
         }

@@ -81,7 +81,7 @@ public abstract class SimulatedTable implements FencedTable {
         List<PendingRow> outbox = read(rows -> rows.outbox(worker -> empty.containsKey(worker.roster())));
         empty.forEach((id, roster) -> {
             read(rows -> rows.workersOf(id)).forEach(roster::restore);
-            read(rows -> rows.mail.messagesOf(id)).forEach(roster.messages()::restore);
+            read(rows -> rows.mail.messagesOf(id)).forEach(roster.mail()::restore);
             outbox.stream()
                     .filter(row -> row.roster().equals(id) && row.message() == null)
                     .forEach(row -> roster.outbox().holdAfterLoad(row.receipt().name()));
@@ -143,7 +143,7 @@ public abstract class SimulatedTable implements FencedTable {
         return read(rows -> {
             WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
             rows.workersOf(id).forEach(roster::restore);
-            rows.mail.messagesOf(id).forEach(roster.messages()::restore);
+            rows.mail.messagesOf(id).forEach(roster.mail()::restore);
             return roster.bytes(length -> 0).total();
         });
     }

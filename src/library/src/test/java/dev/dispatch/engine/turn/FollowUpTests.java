@@ -31,7 +31,7 @@ class FollowUpTests {
 
     private List<String> targets() {
         return loop.roster
-                .messages()
+                .mail()
                 .followUps()
                 .all()
                 .map(each -> each.row().name())

@@ -201,7 +201,7 @@ final class LoopFixture {
     }
 
     void send(Message message) {
-        roster.messages().send(message, kind().initialWorker(message.name(), now), KeyCheck.NONE, 1_000, now);
+        roster.mail().intake().send(message, kind().initialWorker(message.name(), now), KeyCheck.NONE, 1_000, now);
     }
 
     WorkerSnapshot ada() {

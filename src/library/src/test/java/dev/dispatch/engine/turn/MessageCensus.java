@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.MessageHandler;
+import dev.dispatch.engine.model.MailSnapshot;
 import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
@@ -51,9 +51,9 @@ final class MessageCensus {
         world.keys.stream().flatMap(world::owned).forEach(replica -> {
             WorkerRoster roster = replica.roster();
             if (roster != null) {
-                MessageHandler.Snapshot mail = roster.extras().mail();
+                MailSnapshot mail = roster.extras().mail();
                 census.add(replica.journal);
-                roster.messages().unchecked().forEach(message -> census.unchecked.add(message.id()));
+                roster.mail().outcomes().unchecked().forEach(message -> census.unchecked.add(message.id()));
                 mail.messages().forEach(census::add);
                 mail.followUps().forEach(followUp -> census.add(followUp.row()));
             }

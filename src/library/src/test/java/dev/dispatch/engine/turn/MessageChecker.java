@@ -2,7 +2,7 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.protocol.Call;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
-import dev.dispatch.engine.model.MessageHandler;
+import dev.dispatch.engine.model.MailSnapshot;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
@@ -117,8 +117,7 @@ final class MessageChecker {
     /** The sender relies on the confirmation of a backup, even if that backup has missed earlier changes. */
     void checkKept(MessageCommand.Send send, SimulatedReplica backup) {
         Message message = send.message();
-        MessageHandler.Snapshot mail =
-                Objects.requireNonNull(backup.roster()).extras().mail();
+        MailSnapshot mail = Objects.requireNonNull(backup.roster()).extras().mail();
         // A merge keeps the keys of ended workers, but the journal forgets their steps
         boolean hasMergedKey = world.guarantees.mayHaveMerged()
                 && mail.keys().stream()

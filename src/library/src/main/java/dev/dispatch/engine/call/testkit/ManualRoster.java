@@ -162,14 +162,14 @@ public final class ManualRoster<S> implements RosterAccess, ReplySource {
     public Reply await(Function<Message.Caller, Message> send, Duration timeout, CallerLimit.Wait wait) {
         Message message = send.apply(new Message.Caller(PROCESS, 0));
         clock.pass(Duration.ZERO);
-        Reply reply = roster.messages().findReply(message.id());
+        Reply reply = roster.mail().outcomes().findReply(message.id());
         if (reply == null) {
             throw ReplySource.noReply(
                     message,
                     "the worker is paused or retries an earlier message, and the time of the test stands still",
                     null);
         }
-        roster.messages().claim(message.id(), reply.token());
+        roster.mail().outcomes().claim(message.id(), reply.token());
         return reply;
     }
 

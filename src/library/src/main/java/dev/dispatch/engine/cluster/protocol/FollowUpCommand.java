@@ -3,10 +3,10 @@ package dev.dispatch.engine.cluster.protocol;
 import dev.dispatch.engine.model.FollowUp;
 import dev.dispatch.engine.model.FollowUpQueue;
 import dev.dispatch.engine.model.FollowUpReceipts;
-import dev.dispatch.engine.model.MessageHandler;
 import dev.dispatch.engine.model.NewWorkers;
 import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.OutboxRow.Operation;
+import dev.dispatch.engine.model.RosterMail;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
@@ -53,14 +53,14 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
 
         @Override
         public Batches run(Roster roster) {
-            MessageHandler messages = ((WorkerRoster) roster).messages();
-            FollowUpQueue queue = messages.followUps();
+            RosterMail mail = ((WorkerRoster) roster).mail();
+            FollowUpQueue queue = mail.followUps();
             return new Batches(
                     queue.firstOfEachTarget(Batch.MAX_SIZE)
                             .map(first -> Batch.startOf(first, queue.endsTargetOf(first.get(0))))
                             .toList(),
-                    messages.unchecked().limit(Batch.MAX_SIZE).toList(),
-                    messages.awaitingSuccessor().limit(Batch.MAX_SIZE).toList());
+                    mail.outcomes().unchecked().limit(Batch.MAX_SIZE).toList(),
+                    mail.succession().awaitingSuccessor().limit(Batch.MAX_SIZE).toList());
         }
     }
 
@@ -84,7 +84,7 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
         public Integer run(WorkerRoster roster) {
             int missing = 0;
             for (int i = 0; i < createdAt.length; i++) {
-                FollowUp present = roster.messages().followUps().find(ids.get(i));
+                FollowUp present = roster.mail().followUps().find(ids.get(i));
                 // Another attempt of the turn gives its follow-ups the same ids, but other times
                 missing += present != null && present.row().createdAt() == createdAt[i] ? 0 : 1;
             }
@@ -110,7 +110,7 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
             int done = 0;
             for (FollowUp followUp : followUps) {
                 // After the receipt is forgotten, the processed command still stops a late copy
-                FollowUpReceipts applied = roster.messages().appliedFollowUps();
+                FollowUpReceipts applied = roster.mail().appliedFollowUps();
                 boolean isNew = !applied.contains(followUp)
                         && roster.processedCommands().answerTo(followUp.id()) == null;
                 if (isNew && !tryOn(roster, followUp)) {
@@ -128,7 +128,8 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
             WorkerSelection target = WorkerSelection.named(List.of(row.name()));
             switch (row.operation()) {
                 case SEND -> {
-                    return roster.messages()
+                    return roster.mail()
+                            .intake()
                             .forward(Objects.requireNonNull(row.message()), row.worker(), KeyCheck.NONE, limit, now);
                 }
                 case PUT -> {
@@ -167,7 +168,7 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
 
         @Override
         public Integer run(WorkerRoster roster) {
-            ids.forEach(roster.messages().followUps()::remove);
+            ids.forEach(roster.mail().followUps()::remove);
             return ids.size();
         }
     }
@@ -184,7 +185,7 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
             for (int i = 0; i < ids.size(); i++) {
-                roster.messages().appliedFollowUps().remove(names.get(i), ids.get(i));
+                roster.mail().appliedFollowUps().remove(names.get(i), ids.get(i));
             }
             return ids.size();
         }

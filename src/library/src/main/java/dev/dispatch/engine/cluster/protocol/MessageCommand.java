@@ -1,7 +1,10 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.model.MessageHandler;
+import dev.dispatch.engine.model.MessageIntake;
+import dev.dispatch.engine.model.MessageOutcomes;
 import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.RepeatFilter;
+import dev.dispatch.engine.model.Succession;
 import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The commands and queries of senders of messages. */
 public interface MessageCommand extends WorkerCommand<Integer> {
 
-    /** Answers the ordinal of the result of {@link MessageHandler#send}. A refusal is remembered too, so a late copy cannot overturn it. */
+    /** Answers the ordinal of the result of {@link MessageIntake#send}. A refusal is remembered too, so a late copy cannot overturn it. */
     record Send(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now)
             implements MessageCommand {
         @Override
@@ -34,7 +37,8 @@ public interface MessageCommand extends WorkerCommand<Integer> {
             return roster.processedCommands()
                     .once(
                             command,
-                            () -> roster.messages()
+                            () -> roster.mail()
+                                    .intake()
                                     .send(message, initial, key, limit, now)
                                     .ordinal());
         }
@@ -51,7 +55,7 @@ public interface MessageCommand extends WorkerCommand<Integer> {
 
         @Override
         public boolean isConflict(Integer answer) {
-            return answer != MessageHandler.SendResult.ACCEPTED.ordinal();
+            return answer != MessageIntake.SendResult.ACCEPTED.ordinal();
         }
 
         @Override
@@ -69,8 +73,8 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.processedCommands().once(command, () -> {
-                roster.messages().forward(message, initial, key, Integer.MAX_VALUE, now);
-                return MessageHandler.SendResult.ACCEPTED.ordinal();
+                roster.mail().intake().forward(message, initial, key, Integer.MAX_VALUE, now);
+                return MessageIntake.SendResult.ACCEPTED.ordinal();
             });
         }
     }
@@ -84,7 +88,7 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         }
     }
 
-    /** Sends a message that has no outbox to wait in, so it may exceed the limit of the mailbox; see {@link MessageHandler#forward}. */
+    /** Sends a message that has no outbox to wait in, so it may exceed the limit of the mailbox; see {@link MessageIntake#forward}. */
     record Forward(Message message, @Nullable NewWorker initial, KeyCheck key, long now) implements MessageCommand {
         @Override
         public Forward at(long ownerTime) {
@@ -96,7 +100,9 @@ public interface MessageCommand extends WorkerCommand<Integer> {
             return roster.processedCommands()
                     .once(
                             message.id(),
-                            () -> roster.messages().forward(message, initial, key, Integer.MAX_VALUE, now) ? 1 : 0);
+                            () -> roster.mail().intake().forward(message, initial, key, Integer.MAX_VALUE, now)
+                                    ? 1
+                                    : 0);
         }
 
         @Override
@@ -105,7 +111,7 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         }
     }
 
-    /** Brings one check for each of these messages; see {@link MessageHandler#settle}. */
+    /** Brings one check for each of these messages; see {@link RepeatFilter#settle}. */
     record Settle(List<UUID> messages, List<KeyCheck> keys, long now) implements MessageCommand {
         @Override
         public Settle at(long ownerTime) {
@@ -115,13 +121,13 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
             for (int i = 0; i < messages.size(); i++) {
-                roster.messages().settle(messages.get(i), keys.get(i), now);
+                roster.mail().repeats().settle(messages.get(i), keys.get(i), now);
             }
             return messages.size();
         }
     }
 
-    /** See {@link MessageHandler#passOn}. */
+    /** See {@link Succession#passOn}. */
     record PassOn(Message checked, KeyCheck key, @Nullable NewWorker successor, long now) implements MessageCommand {
         @Override
         public PassOn at(long ownerTime) {
@@ -130,18 +136,18 @@ public interface MessageCommand extends WorkerCommand<Integer> {
 
         @Override
         public Integer run(WorkerRoster roster) {
-            roster.messages().passOn(checked, key, successor, now);
+            roster.mail().succession().passOn(checked, key, successor, now);
             return 1;
         }
     }
 
-    /** Answers 1 if {@link MessageHandler#claim} confirms the reply, else 0. */
+    /** Answers 1 if {@link MessageOutcomes#claim} confirms the reply, else 0. */
     record ClaimReply(UUID command, String name, UUID message, long token, long now) implements MessageCommand {
 
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.processedCommands()
-                    .once(command, () -> roster.messages().claim(message, token) ? 1 : 0);
+                    .once(command, () -> roster.mail().outcomes().claim(message, token) ? 1 : 0);
         }
 
         @Override
@@ -164,13 +170,13 @@ public interface MessageCommand extends WorkerCommand<Integer> {
             WorkerRoster workers = (WorkerRoster) roster;
             boolean isWaiting = Stream.concat(
                             workers.mailOperations().mailbox(name).stream().map(Envelope::message),
-                            workers.messages().unchecked())
+                            workers.mail().outcomes().unchecked())
                     .anyMatch(each -> each.id().equals(message) && each.caller() != null);
             WorkerSnapshot worker = roster.find(name);
             boolean isPaused = worker != null
                     && WorkerEntry.of(worker).paused()
                     && !WorkerEntry.of(worker).isReceiving();
-            return new CallProgress(workers.messages().findReply(message), isWaiting, isPaused);
+            return new CallProgress(workers.mail().outcomes().findReply(message), isWaiting, isPaused);
         }
     }
 }

@@ -6,9 +6,9 @@ import dev.dispatch.engine.model.Acknowledgment;
 import dev.dispatch.engine.model.CheckpointMail;
 import dev.dispatch.engine.model.Exchange;
 import dev.dispatch.engine.model.FollowUp;
+import dev.dispatch.engine.model.MailSnapshot;
 import dev.dispatch.engine.model.ManualRuns;
 import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.MessageHandler;
 import dev.dispatch.engine.model.NewDeadline;
 import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.NewWorkers;
@@ -83,7 +83,7 @@ public final class WorkerProtocol {
                 recordType("dispatch.checkpoint-mail", CheckpointMail.class),
                 recordType("dispatch.unsaved-mail", UnsavedMail.Change.class),
                 recordType("dispatch.omitted-mail", UnsavedMail.Omission.class),
-                recordType("dispatch.mail", MessageHandler.Snapshot.class),
+                recordType("dispatch.mail", MailSnapshot.class),
                 recordType("dispatch.send", MessageCommand.Send.class),
                 recordType("dispatch.accept-send", MessageCommand.Accept.class),
                 recordType("dispatch.refuse-send", MessageCommand.Refuse.class),

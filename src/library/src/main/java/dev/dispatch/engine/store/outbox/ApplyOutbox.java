@@ -4,11 +4,12 @@ import static dev.dispatch.grid.roster.ProcessedCommands.NO_ID;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.MessageHandler;
 import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.NewWorkers;
 import dev.dispatch.engine.model.OutboxHandler;
 import dev.dispatch.engine.model.OutboxRow.Operation;
+import dev.dispatch.engine.model.RosterMail;
+import dev.dispatch.engine.model.Succession;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
@@ -107,7 +108,7 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
         }
         switch (Operation.valueOf(row.operation())) {
             case SEND -> {
-                return forward(roster.messages(), change);
+                return forward(roster.mail(), change);
             }
             case PUT -> {
                 UpdateWorker replacement = change.replacement();
@@ -126,15 +127,15 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
     }
 
     /** Neither a full mailbox nor a full heap may delay a terminate, which would turn the message into a dead letter anyway. */
-    private boolean forward(MessageHandler messages, Change change) {
+    private boolean forward(RosterMail mail, Change change) {
         PendingRow row = change.row();
         Message message = Objects.requireNonNull(row.message());
         NewWorker initial = row.worker().state().length == 0 ? null : row.worker();
-        if (messages.forward(message, initial, change.key(), change.verdict() == Verdict.READY ? limit : 0, now)) {
+        if (mail.intake().forward(message, initial, change.key(), change.verdict() == Verdict.READY ? limit : 0, now)) {
             return true;
         }
-        if (row.isTerminated() && !messages.dropRepeat(message, null, change.key(), now)) {
-            messages.giveUp(message, MessageHandler.TERMINATED, change.key(), now);
+        if (row.isTerminated() && !mail.repeats().dropRepeat(message, null, change.key(), now)) {
+            mail.outcomes().giveUp(message, Succession.TERMINATED, change.key(), now);
         }
         return row.isTerminated();
     }
