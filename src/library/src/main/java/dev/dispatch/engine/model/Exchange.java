@@ -139,7 +139,7 @@ public record Exchange(
 
     /** Listens to a roster until the next exchange of its home. Runs on the partition thread, so it must not block. */
     public interface Watcher {
-        /** A turn is due at this time, earlier than the last answer or call said. */
+        /** A call, or the save of one, has made a turn due at this time. */
         void dueAt(long time);
 
         /** A message can be handled, or there are {@link RosterNews}. The next exchange should not wait for a batch. */

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.engine.model.Exchange.Watcher;
 import dev.dispatch.engine.model.WorkerEntry.Attempt;
 import dev.dispatch.engine.model.mailbox.Envelope;
@@ -15,8 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class TurnLoopNotifier {
     private @Nullable Watcher watcher;
 
-    /** The earliest deadline that the watcher knows. */
+    /** The earliest deadline that was announced since the last exchange. */
     private long announced;
+
+    /** The deadline in the answer to the last exchange; {@link Roster#NEVER} if a deadline was deferred since then. */
+    private long known;
 
     private long notBefore = Long.MIN_VALUE;
 
@@ -34,7 +38,8 @@ final class TurnLoopNotifier {
 
     void attach(@Nullable Watcher watcher, long knownDeadline) {
         this.watcher = watcher;
-        announced = knownDeadline;
+        announced = Roster.NEVER;
+        known = knownDeadline;
         hasAskedForExchange = false;
         answered = null;
     }
@@ -53,7 +58,10 @@ final class TurnLoopNotifier {
         watcher = null;
     }
 
-    /** Announces a deadline, unless the watcher knows an earlier one. */
+    /**
+     * Announces a deadline that a command has set, unless an earlier one was announced. An earlier deadline in the last
+     * answer does not count, because that one waits for a round.
+     */
     void announceDeadline(long deadline) {
         long dueAt = Math.max(deadline, notBefore);
         if (dueAt < announced && watcher != null) {
@@ -62,9 +70,17 @@ final class TurnLoopNotifier {
         }
     }
 
+    /** Announces the earliest deadline of the roster, if a turn may have waited for the save that has just ended. */
+    void announceAfterSave(long earliest) {
+        if (earliest < known) {
+            announceDeadline(earliest);
+        }
+    }
+
     /** Announces this time instead of any earlier deadline, until {@link #stopDeferring}. */
     void deferUntil(long time) {
         notBefore = time;
+        known = Roster.NEVER;
     }
 
     void stopDeferring() {

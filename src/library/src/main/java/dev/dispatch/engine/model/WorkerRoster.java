@@ -238,7 +238,7 @@ public final class WorkerRoster extends Roster {
     public SaveLog.Comparison compare(Mark known, Mark found, long epoch) {
         mail.intake().wakeForSaved(found);
         SaveLog.Comparison comparison = saveLog().compare(known, found, epoch, workers.mailboxes);
-        home.announceDeadline(workers.deadlines.earliest());
+        home.announceAfterSave(workers.deadlines.earliest());
         return comparison;
     }
 

@@ -5,6 +5,9 @@ package dev.dispatch.engine.turn;
  * that becomes due after a round waits for the next round. The busier the kind, the further apart are its rounds, and a quiet kind
  * has none. A backlog does not wait either, because its turns were already due in the last round.
  *
+ * <p>Rounds are for deadlines. A message, or a turn that a caller has just made due, gets an {@linkplain
+ * RosterForecast#planExtraRound extra round} for its roster alone.
+ *
  * <p>Nobody waits for most results. So even in a quiet kind, a result waits briefly for an exchange that later turns need anyway.
  *
  * <p>Times are in epoch milliseconds. Not thread-safe.
@@ -58,14 +61,10 @@ final class ExchangeRounds {
         return roundAt;
     }
 
-    /** The deadline to give to work that is due at once. It lies after the last round, so that the work waits for the next round. */
-    long earliestDeadline(long now) {
-        return now == roundAt && nextRoundAt() > now ? now + 1 : now;
-    }
-
     /** The deadline to give to a result. Its worker cannot take the next turn before the result is delivered. */
     long deliveryDeadline(long nextTurnAt, long now) {
-        return Math.max(earliestDeadline(now), Math.min(nextTurnAt, now + bounded(turnsPerSecond())));
+        long afterLastRound = now == roundAt && nextRoundAt() > now ? now + 1 : now;
+        return Math.max(afterLastRound, Math.min(nextTurnAt, now + bounded(turnsPerSecond())));
     }
 
     long lastRoundAt() {

@@ -5,6 +5,9 @@ import dev.dispatch.grid.roster.Roster;
 
 /** What this instance knows about the due turns of one roster, from its answers, announcements and sweeps. Not thread-safe. */
 final class RosterForecast {
+    /** A turn counts as due at once up to this time ahead, because the clock of its caller can differ. */
+    private static final long AT_ONCE_MILLIS = 20;
+
     private boolean isLoaded;
     private long nextTurnAt = Roster.NEVER;
     private boolean hasSuspect;
@@ -18,8 +21,34 @@ final class RosterForecast {
     /** Since when a turn is known to be due, if the roster has not answered since then. */
     private long unansweredSince = Roster.NEVER;
 
+    /** A roster gets an extra round for the work that a caller has just asked for; see {@link ExchangeRounds}. */
+    private long nextExtraRoundAt = Roster.NEVER;
+
+    private long lastExtraRoundAt;
+
     long nextTurnAt() {
         return nextTurnAt;
+    }
+
+    /** Whether a turn was due by this time, or in the last extra round. */
+    boolean hasDueTurns(long time) {
+        return nextTurnAt <= Math.max(time, lastExtraRoundAt);
+    }
+
+    /** Plans an extra round if a caller's deadline is due at once. */
+    void planExtraRound(long dueAt, long now) {
+        if (dueAt <= now + AT_ONCE_MILLIS) {
+            nextExtraRoundAt = Math.min(nextExtraRoundAt, dueAt);
+        }
+    }
+
+    /** Begins the extra round if it is due. Returns the time of the next one. */
+    long advanceExtraRound(long now) {
+        if (nextExtraRoundAt <= now || lastExtraRoundAt > now) { // the clock may have stepped back
+            lastExtraRoundAt = now;
+            nextExtraRoundAt = Roster.NEVER;
+        }
+        return nextExtraRoundAt;
     }
 
     /** Whether a worker is due that is suspected of crashing instances. */

@@ -63,7 +63,7 @@ final class RosterLink {
     }
 
     boolean hasDueTurns(long time) {
-        return isOwn && nextTurnAt() <= time;
+        return isOwn && forecast.hasDueTurns(time);
     }
 
     /** Whether an exchange could begin now, and fetch turns that were due by this time. */
@@ -80,7 +80,7 @@ final class RosterLink {
     long nextExchangeAfter(long time) {
         return inFlight != null
                 ? Roster.NEVER
-                : Math.min(deliverAt, isOwn && nextTurnAt() > time ? nextTurnAt() : Roster.NEVER);
+                : Math.min(deliverAt, isOwn && !hasDueTurns(time) ? nextTurnAt() : Roster.NEVER);
     }
 
     /** Whether no attempt is open, and the roster knows how each one has ended. */
@@ -232,19 +232,17 @@ final class RosterLink {
     }
 
     /** Notes a deadline that the roster has announced after an exchange. If a newer exchange has begun, its answer brings that deadline. */
-    void onAnnouncement(long tokenOfExchange, long dueAt) {
+    void onAnnouncement(long tokenOfExchange, long dueAt, long now) {
+        forecast.planExtraRound(dueAt, now);
         if (tokenOfExchange == latestToken) {
-            forecast.expectTurnAt(dueAt);
+            forecast.expectTurnAt(Math.max(dueAt, now));
         }
     }
 
-    /**
-     * Notes that the roster has a message or news. They count as due in the last round, so the next exchange waits only for capacity. Without
-     * capacity, the next round fetches the news.
-     */
-    void onExchangeNeeded(long tokenOfExchange, long lastRoundAt, long now) {
+    /** Notes that the roster has a message or news. Without capacity for the message, the next round fetches the news. */
+    void onExchangeNeeded(long tokenOfExchange, long now) {
+        onAnnouncement(tokenOfExchange, now, now);
         if (tokenOfExchange == latestToken) {
-            forecast.expectTurnAt(Math.min(lastRoundAt, now));
             deliverAt = Math.min(deliverAt, now);
         }
     }

@@ -117,6 +117,15 @@ final class RosterLinks {
         return count;
     }
 
+    /** See {@link RosterForecast#advanceExtraRound}. */
+    long advanceExtraRounds(long now) {
+        long next = Roster.NEVER;
+        for (RosterLink link : byKey.values()) {
+            next = Math.min(next, link.forecast.advanceExtraRound(now));
+        }
+        return next;
+    }
+
     long nextExchangeAfter(long time) {
         long next = Roster.NEVER;
         for (RosterLink link : byKey.values()) {

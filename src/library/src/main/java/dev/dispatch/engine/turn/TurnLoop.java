@@ -29,7 +29,7 @@ import org.springframework.util.ErrorHandler;
  *   <li>{@link #collectResults} buffers the result. The next exchange carries it to the roster, which commits it.
  * </ol>
  *
- * <p>A message takes the same path, but does not wait for {@link ExchangeRounds}.
+ * <p>A message takes the same path.
  *
  * <p>One thread runs all {@linkplain #step steps}, and sleeps in between until a deadline or an event. Any thread may call the other methods that
  * are not private. Durations use {@code Math.abs}, because the wall clock can step back.
@@ -176,6 +176,7 @@ public final class TurnLoop<S> {
      * more than its roster's share of the capacity. Returns the milliseconds until the next exchange is due.
      */
     private long sendDueExchanges(long now) {
+        long nextExtraRoundAt = links.advanceExtraRounds(now);
         long dueBy = phase.isEnding() ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
         boolean takesTurns = phase.beginsAttempts() && !cluster.isSuspended();
         int capacity = takesTurns ? executor.capacity(links) : 0;
@@ -188,7 +189,7 @@ public final class TurnLoop<S> {
             activeAt = !link.isIdle() || link.hasDueTurns(now) ? now : activeAt;
         }
         long next = Math.max(links.nextExchangeAfter(dueBy), phase.isEnding() ? now : rounds.nextRoundAt());
-        return Math.min(next - now, executor.reserveRate(links, dueBy, takesTurns));
+        return Math.min(Math.min(next, nextExtraRoundAt) - now, executor.reserveRate(links, dueBy, takesTurns));
     }
 
     private Exchange.Request requestTurns(RosterLink link, int capacity) {
@@ -293,12 +294,12 @@ public final class TurnLoop<S> {
             @Override
             public void dueAt(long time) {
                 events.execute(() ->
-                        link.onAnnouncement(tokenOfExchange, Math.max(time, rounds.earliestDeadline(clock.millis()))));
+                        link.onAnnouncement(tokenOfExchange, time, clock.millis()));
             }
 
             @Override
             public void needsExchange() {
-                events.execute(() -> link.onExchangeNeeded(tokenOfExchange, rounds.lastRoundAt(), clock.millis()));
+                events.execute(() -> link.onExchangeNeeded(tokenOfExchange, clock.millis()));
             }
 
             @Override

@@ -240,7 +240,7 @@ class WorkerRosterTests {
     }
 
     @Test
-    void homeHearsOfEachDeadlineThatIsEarlierThanItKnows() {
+    void homeHearsOfEachDeadlineThatIsTheEarliestSinceItsExchange() {
         enlistDueAt("Ada", 5_000);
         exchange(GOTHAM, 10, List.of());
 
@@ -249,7 +249,7 @@ class WorkerRosterTests {
         enlistDueAt("Dan", 4_000);
         roster.calls().control(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), WorkerRoster.Control.RUN, now);
 
-        assertThat(heard).containsExactly(4_000L, now);
+        assertThat(heard).containsExactly(6_000L, 4_000L, now);
     }
 
     @Test

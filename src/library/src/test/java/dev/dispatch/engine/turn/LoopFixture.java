@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import java.util.concurrent.CompletionStage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.eq;
@@ -65,7 +66,8 @@ final class LoopFixture {
         void run(Turn turn) throws Exception;
     }
 
-    final WorkerRoster roster = new WorkerRoster();
+    WorkerRoster roster = new WorkerRoster();
+
     /** How much of {@link #now} comes from steps of the wall clock. */
     long clockStep;
 
@@ -79,6 +81,7 @@ final class LoopFixture {
     Runnable afterExchange = () -> {};
     Function<String, Schedule> schedule = state -> Schedule.never();
     UnaryOperator<WorkerKind<String>> variant = UnaryOperator.identity();
+    Function<Exchange.Answer, CompletionStage<Exchange.Answer>> network = CompletableFuture::completedStage;
     Executor threads = Runnable::run;
     Permit permit = Permit.ALWAYS;
 
@@ -138,7 +141,7 @@ final class LoopFixture {
             exchanges++;
             Exchange.Answer answer = roster.exchange(call.getArgument(1), call.getArgument(2));
             afterExchange.run();
-            return CompletableFuture.completedStage(answer);
+            return network.apply(answer);
         });
         TurnLoop<String> started = new TurnLoop<>(
                 variant.apply(kind()),

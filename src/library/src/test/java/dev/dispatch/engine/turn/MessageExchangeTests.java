@@ -45,10 +45,6 @@ class MessageExchangeTests {
             loop.settle();
             assertThat(loop.state()).isEqualTo(state);
         }
-
-        loop.enlist("Bob");
-        loop.settle();
-        assertThat(slowThreads).as("a scheduled turn still waits for its round").isEmpty();
     }
 
     @Test

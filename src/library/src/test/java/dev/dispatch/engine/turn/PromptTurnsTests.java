@@ -1,0 +1,122 @@
+package dev.dispatch.engine.turn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+
+import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.worker.Schedule;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A turn that a caller asks for skips the rounds, in a kind whose repeating workers wait for them. */
+class PromptTurnsTests {
+    private static final int JOBS = 20;
+    private static final int ROUNDS_PER_SECOND = 8;
+
+    private final LoopFixture loop = new LoopFixture();
+    private final List<String> jobs = new ArrayList<>();
+
+    @BeforeEach
+    void startBusyKind() {
+        SplittableRandom random = new SplittableRandom(1);
+        loop.roster = WorkerRoster.stored(Mark.NONE, 1);
+        loop.committer = mock();
+        loop.schedule = state -> Schedule.once();
+        loop.onTurn = turn -> {
+            if (turn.name().startsWith("Site")) {
+                turn.next(Duration.ofMillis(random.nextInt(2_000, 6_000)));
+            } else {
+                jobs.add(turn.name());
+            }
+        };
+        IntStream.range(0, 1_000).forEach(number -> loop.enlist("Site " + number));
+        save();
+        loop.start();
+        loop.pass(4_000);
+        loop.exchanges = 0;
+    }
+
+    private void save() {
+        RosterCheckpoint checkpoint = loop.roster.checkpoint();
+        if (checkpoint != null) {
+            loop.roster.compare(checkpoint.from(), checkpoint.to(), 0);
+        }
+        loop.settle();
+    }
+
+    @Test
+    void jobBeginsAtOnceAndItsResultSharesALaterExchange() {
+        for (int job = 1; job <= JOBS; job++) {
+            loop.pass(1_000 / JOBS);
+            loop.enlist("Job " + job);
+            loop.settle();
+            assertThat(jobs).hasSize(job);
+        }
+
+        assertThat(loop.exchanges).isLessThanOrEqualTo(JOBS + ROUNDS_PER_SECOND);
+    }
+
+    @Test
+    void jobOfAWaitingCallerBeginsWithItsSave() {
+        for (int job = 1; job <= JOBS; job++) {
+            String name = "Job " + job;
+            loop.roster.calls().runAwaited(() -> {
+                loop.enlist(name);
+                return 1;
+            });
+            loop.pass(1_000 / JOBS);
+            assertThat(jobs).doesNotContain(name);
+            save();
+            assertThat(jobs).contains(name);
+        }
+
+        assertThat(loop.exchanges).isLessThanOrEqualTo(JOBS + ROUNDS_PER_SECOND);
+    }
+
+    @Test
+    void jobOfACallerWhoseClockIsAheadBeginsAtItsDeadline() {
+        for (int job = 1; job <= JOBS; job++) {
+            loop.now += 3;
+            loop.enlist("Job " + job);
+            loop.now -= 3;
+            loop.pass(2);
+            assertThat(jobs).hasSize(job - 1);
+            loop.pass(1);
+            assertThat(jobs).hasSize(job);
+        }
+    }
+
+    @Test
+    void runBeginsATurnAtOnce() {
+        loop.enlist("Ada");
+        for (int turns = 2; turns <= 5; turns++) {
+            loop.pass(310);
+            loop.roster
+                    .calls()
+                    .control(UUID.randomUUID(), WorkerSelection.matching("Ada"), WorkerRoster.Control.RUN, loop.now);
+            loop.settle();
+            assertThat(jobs).hasSize(turns);
+        }
+    }
+
+    @Test
+    void savesForWhichNobodyWaitsAddNoExchange() {
+        for (int save = 0; save < 100; save++) {
+            loop.pass(10);
+            Mark stored = loop.roster.saveLog().storedMark();
+            loop.roster.compare(stored, stored, 0);
+            save();
+        }
+
+        assertThat(loop.exchanges).isEqualTo(ROUNDS_PER_SECOND);
+    }
+}
