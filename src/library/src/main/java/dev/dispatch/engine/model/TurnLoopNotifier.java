@@ -1,10 +1,10 @@
 package dev.dispatch.engine.model;
 
-import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.engine.model.Exchange.Watcher;
 import dev.dispatch.engine.model.WorkerEntry.Attempt;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.grid.roster.Roster;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

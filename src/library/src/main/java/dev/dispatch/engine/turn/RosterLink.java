@@ -10,11 +10,12 @@ import dev.dispatch.grid.roster.Roster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * This instance's end of the exchanges with one roster. It buffers results, decides when the next exchange is due, and retries an exchange that gets no
- * answer. One exchange is in flight at a time. Only the thread of the {@link TurnLoop} calls it.
+ * answer. One exchange is in flight at a time, besides an overdue one. Only the thread of the {@link TurnLoop} calls it.
  */
 final class RosterLink {
     private static final long MIN_TIMEOUT_MILLIS = 1_000;
@@ -32,6 +33,13 @@ final class RosterLink {
     private boolean needsSync = true;
 
     private @Nullable Exchange inFlight;
+
+    /**
+     * An exchange that has timed out, but may still bring turns. An overloaded instance gets all its answers late, and
+     * would take no turns if it dropped them. So the retry asks for no turns, and reports those of this exchange as
+     * running. They are given back only if the retry is answered first.
+     */
+    private @Nullable Exchange overdue;
 
     /** The first token of the latest exchange, which identifies that exchange. */
     private long latestToken;
@@ -95,17 +103,30 @@ final class RosterLink {
 
     /** How many turns the exchange in flight may bring. */
     int requestedTurns() {
-        return inFlight == null || inFlight.request() == null
-                ? 0
-                : inFlight.request().limit();
+        Exchange.Request request = awaitedRequest();
+        return request == null ? 0 : request.limit();
+    }
+
+    /** Whether the next exchange may ask for turns. */
+    boolean mayRequestTurns() {
+        // A roster that is not loaded could not fence an exchange that has timed out, and arrives after the load
+        return isOwn && forecast.isLoaded() && overdue == null;
+    }
+
+    /** The only exchange whose answer can bring turns. */
+    private @Nullable Exchange awaited() {
+        return overdue != null ? overdue : inFlight;
+    }
+
+    private Exchange.@Nullable Request awaitedRequest() {
+        Exchange awaited = awaited();
+        return awaited == null ? null : awaited.request();
     }
 
     /** Whether this instance has, or has asked for, the turn of a worker that is suspected of crashing instances. */
     boolean runsSuspect() {
-        return (inFlight != null
-                        && inFlight.request() != null
-                        && inFlight.request().takesSuspect())
-                || attempts.hasSuspect();
+        Exchange.Request request = awaitedRequest();
+        return (request != null && request.takesSuspect()) || attempts.hasSuspect();
     }
 
     /** How long the oldest due turn has been unable to begin, in milliseconds. Must be called about once a second. */
@@ -147,7 +168,8 @@ final class RosterLink {
     }
 
     void cancelWithdrawn() {
-        needsSync |= attempts.cancelWithdrawn(inFlight == null ? Long.MAX_VALUE : inFlight.firstToken());
+        Exchange awaited = awaited();
+        needsSync |= attempts.cancelWithdrawn(awaited == null ? Long.MAX_VALUE : awaited.firstToken());
     }
 
     /** Asks for an exchange if the roster may have given attempts to this instance. */
@@ -176,7 +198,7 @@ final class RosterLink {
                 isOwn ? request : null,
                 firstToken,
                 TurnResults.of(undelivered),
-                attempts.tokens(),
+                runningTokens(),
                 epoch,
                 isStopping,
                 instances.clusterTime());
@@ -188,15 +210,31 @@ final class RosterLink {
         return inFlight;
     }
 
-    boolean isInFlight(Exchange sent) {
-        return inFlight != null && inFlight.firstToken() == sent.firstToken();
+    private long[] runningTokens() {
+        if (overdue == null) {
+            return attempts.tokens();
+        }
+        LongStream expected = LongStream.range(overdue.firstToken(), overdue.firstToken() + requestedTurns());
+        return LongStream.concat(LongStream.of(attempts.tokens()), expected).toArray();
     }
 
-    /** Ends the exchange in flight. This instance runs the {@code taken} turns of the answer, and the next exchange gives the others back. */
-    void completeExchange(Exchange.Answer answer, List<? extends RunningTurn<?>> taken, long now) {
-        adaptTimeout(now);
-        forecast.onAnswer(answer);
-        inFlight = null;
+    boolean awaitsAnswer(Exchange sent) {
+        return isSame(sent, inFlight) || isSame(sent, overdue);
+    }
+
+    private static boolean isSame(Exchange sent, @Nullable Exchange other) {
+        return other != null && other.firstToken() == sent.firstToken();
+    }
+
+    /** Ends an exchange. This instance runs the {@code taken} turns of the answer, and the next exchange gives the others back. */
+    void completeExchange(Exchange sent, Exchange.Answer answer, List<? extends RunningTurn<?>> taken, long now) {
+        if (isSame(sent, inFlight)) {
+            adaptTimeout(now);
+            forecast.onAnswer(answer);
+            inFlight = null;
+            needsSync |= overdue != null;
+        }
+        overdue = null;
         needsSync |= taken.size() < answer.due().size();
         needsSync |= attempts.revoke(answer.revoked());
         attempts.addAll(taken);
@@ -209,6 +247,7 @@ final class RosterLink {
             inFlight.results().forEach(undelivered::add);
         }
         inFlight = null;
+        overdue = null;
         needsSync = true;
     }
 
@@ -217,8 +256,10 @@ final class RosterLink {
         needsSync |= attempts.removeAbandoned();
         deliverAt = undelivered.isEmpty() ? deliverAt : Math.min(deliverAt, now); // the clock may have stepped back
         if (inFlight != null && Math.abs(now - sentAt()) > timeoutMillis) {
+            Exchange fetching = requestedTurns() > 0 ? awaited() : null;
             adaptTimeout(now);
             resync();
+            overdue = fetching;
         }
         attempts.enforceTimeouts();
     }

@@ -183,8 +183,9 @@ public final class TurnLoop<S> {
         int share = executor.share(links.size());
         for (RosterLink link : links.byDeadline()) {
             if (link.mustDeliver(dueBy) || (link.canFetch(dueBy) && capacity > 0)) {
-                send(link, requestTurns(link, Math.min(capacity, share)), now);
-                capacity -= link.requestedTurns();
+                Exchange.Request request = requestTurns(link, Math.min(capacity, share));
+                send(link, request, now);
+                capacity -= request.limit();
             }
             activeAt = !link.isIdle() || link.hasDueTurns(now) ? now : activeAt;
         }
@@ -193,8 +194,7 @@ public final class TurnLoop<S> {
     }
 
     private Exchange.Request requestTurns(RosterLink link, int capacity) {
-        // A roster that is not loaded could not fence an exchange that has timed out, and arrives after the load
-        int limit = link.forecast.isLoaded() ? capacity : 0;
+        int limit = link.mayRequestTurns() ? capacity : 0;
         // Workers that are suspected of crashing instances run one at a time, so that the next crash shows the culprit
         boolean takesSuspect = link.forecast.hasSuspect() && !links.runsSuspect();
         boolean isStoreReachable = committer != null && committer.outage() == null;
@@ -227,7 +227,7 @@ public final class TurnLoop<S> {
         if (failure == null) {
             news.handle(link.key, answer.news()); // also of an answer that is dropped, since no other repeats them
         }
-        if (!link.isInFlight(exchange)) {
+        if (!link.awaitsAnswer(exchange)) {
             return; // a newer exchange has replaced it
         }
         Permit permit = client.gate().permit();
@@ -238,7 +238,7 @@ public final class TurnLoop<S> {
             retryExchangeLater(link);
             errors.handleError(failure);
         } else {
-            startTurns(link, answer);
+            startTurns(link, exchange, answer);
         }
     }
 
@@ -247,14 +247,14 @@ public final class TurnLoop<S> {
         exchangeFailedAt = clock.millis();
     }
 
-    private void startTurns(RosterLink link, Exchange.Answer answer) {
+    private void startTurns(RosterLink link, Exchange exchange, Exchange.Answer answer) {
         List<RunningTurn<S>> turns = new ArrayList<>();
         if (!phase.isEnding() && link.isOwn()) {
             answer.due()
                     .forEach(worker -> turns.add(new RunningTurn<>(
                             kind, link.key, worker, link.attempts.withdrawn, keys, clock, client.nanoTime())));
         }
-        link.completeExchange(answer, turns, clock.millis());
+        link.completeExchange(exchange, answer, turns, clock.millis());
         if (answer.recordedAt() != 0 && committer != null) {
             unrecorded.hold(turns, link.key, answer.recordedAt(), committer);
         } else {
@@ -293,8 +293,7 @@ public final class TurnLoop<S> {
         return new Exchange.Watcher() {
             @Override
             public void dueAt(long time) {
-                events.execute(() ->
-                        link.onAnnouncement(tokenOfExchange, time, clock.millis()));
+                events.execute(() -> link.onAnnouncement(tokenOfExchange, time, clock.millis()));
             }
 
             @Override

@@ -1,0 +1,75 @@
+package dev.dispatch.engine.turn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.worker.Schedule;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** An exchange has handed out a turn, and was retried twice because no answer came. */
+class LateAnswerTests {
+    private final LoopFixture loop = new LoopFixture();
+    private final List<Runnable> answers = new ArrayList<>();
+    private int attempts;
+
+    @BeforeEach
+    void delayAnswers() {
+        loop.schedule = state -> Schedule.once();
+        loop.onTurn = turn -> attempts++;
+        loop.start();
+        loop.network = answer -> {
+            CompletableFuture<Exchange.Answer> delayed = new CompletableFuture<>();
+            answers.add(() -> delayed.complete(answer));
+            return delayed;
+        };
+        loop.enlist("Ada");
+        loop.pass(10_000);
+        assertThat(answers).hasSize(3);
+        loop.network = CompletableFuture::completedStage;
+    }
+
+    private void deliver(int... indexes) {
+        for (int index : indexes) {
+            answers.get(index).run();
+            loop.pass(10);
+        }
+    }
+
+    @Test
+    void turnOfALateAnswerRunsAndCounts() {
+        deliver(0);
+        assertThat(attempts).isOne();
+
+        deliver(1, 2);
+        assertThat(attempts).isOne();
+        assertThat(loop.state()).isEqualTo("T");
+    }
+
+    @Test
+    void turnIsFetchedAgainIfTheRetryIsAnsweredFirst() {
+        deliver(2);
+        assertThat(loop.state()).isEqualTo("T");
+
+        deliver(0, 1);
+        assertThat(attempts).isOne();
+    }
+
+    @Test
+    void turnOfALateAnswerDoesNotBeginAfterAPause() {
+        loop.roster
+                .calls()
+                .control(UUID.randomUUID(), WorkerSelection.matching("Ada"), WorkerRoster.Control.PAUSE, loop.now);
+        loop.settle();
+
+        deliver(0, 1, 2);
+
+        assertThat(attempts).isZero();
+    }
+}
