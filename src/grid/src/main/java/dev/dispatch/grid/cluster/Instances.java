@@ -5,6 +5,7 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.grid.member.HostName;
 import dev.dispatch.grid.member.MemberConfig;
+import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.roster.MembershipView;
 import dev.dispatch.grid.settings.DispatchProperties;
 import java.time.Duration;
@@ -42,9 +43,10 @@ public class Instances {
     final Map<UUID, Instance> statuses = new ConcurrentHashMap<>();
 
     /** A cache of what each call and each exchange needs to know about the members. */
-    private record View(Set<Member> members, Set<UUID> ids, Set<UUID> processes, long dataMembers) {}
+    private record View(
+            Set<Member> members, Set<UUID> ids, Set<UUID> processes, long dataMembers, Set<ProtocolFeature> features) {}
 
-    private volatile View view = new View(Set.of(), Set.of(), Set.of(), 0);
+    private volatile View view = new View(Set.of(), Set.of(), Set.of(), 0, Set.of());
 
     Instances(
             HazelcastInstance hazelcast,
@@ -129,6 +131,11 @@ public class Instances {
         return view().processes();
     }
 
+    /** Whether all members know a feature, including those that are still joining. */
+    public boolean allKnow(ProtocolFeature feature) {
+        return view().features().contains(feature);
+    }
+
     @SuppressWarnings("ReferenceEquality") // Hazelcast keeps the set until a member joins, leaves or changes its role
     private View view() {
         Set<Member> members = cluster.getMembers();
@@ -141,7 +148,8 @@ public class Instances {
                             .filter(member -> member.getAttribute(MemberConfig.PROCESS) != null)
                             .map(Instances::process)
                             .collect(Collectors.toUnmodifiableSet()),
-                    members.stream().filter(member -> !member.isLiteMember()).count());
+                    members.stream().filter(member -> !member.isLiteMember()).count(),
+                    ProtocolFeature.knownToAll(members));
             view = last;
         }
         return last;

@@ -43,9 +43,21 @@ public final class MemberConfig {
     /** The attribute that is {@code true} for an instance which makes calls, but never holds workers. */
     public static final String CALLER_ONLY = "callerOnly";
 
+    /** The attribute that lists the {@link ProtocolFeature}s that a member knows. */
+    static final String FEATURES = "features";
+
     /** The attributes that can differ between members. */
-    public static final Set<String> INDIVIDUAL =
-            Set.of(PROCESS, CALLER_ONLY, KINDS, JOBS, PARTITION_THREADS, HOST, STARTED_AT, VERSION, DISPATCH_VERSION);
+    public static final Set<String> INDIVIDUAL = Set.of(
+            PROCESS,
+            CALLER_ONLY,
+            KINDS,
+            JOBS,
+            PARTITION_THREADS,
+            HOST,
+            STARTED_AT,
+            VERSION,
+            DISPATCH_VERSION,
+            FEATURES);
 
     /** The attribute with the version of the protocol. */
     public static final String PROTOCOL_VERSION = "The protocol of this version";
@@ -63,7 +75,8 @@ public final class MemberConfig {
         Config config = new Config();
         config.setClusterName(cluster.name());
         config.getMemberAttributeConfig()
-                .setAttribute(PROCESS, UUID.randomUUID().toString());
+                .setAttribute(PROCESS, UUID.randomUUID().toString())
+                .setAttribute(FEATURES, ProtocolFeature.attribute());
         sharedSettings(properties).forEach(config.getMemberAttributeConfig()::setAttribute);
         configureFailureDetection(config, cluster);
         configureMigrations(config);

@@ -169,7 +169,12 @@ public final class CallHandler {
             statistics.recordWaitIfOverdue(slot, now);
             switch (action) {
                 case RUN -> lifecycle.runNow(slot, entry, now);
-                case RESUME -> lifecycle.resume(slot, entry, now);
+                case RESUME -> {
+                    lifecycle.resume(slot, entry, now);
+                    if (workers.firstMessage(slot) != null) {
+                        home.askForExchange(); // whose answer tells the home if a caller waits
+                    }
+                }
                 case PAUSE -> {
                     lifecycle.pause(slot, entry, now);
                     home.withdraw(entry.attempt());

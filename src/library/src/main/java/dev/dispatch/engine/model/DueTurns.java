@@ -3,17 +3,21 @@ package dev.dispatch.engine.model;
 import dev.dispatch.engine.model.Exchange.Answer;
 import dev.dispatch.engine.model.Exchange.Request;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.grid.roster.NameIndex;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Hands out the due turns of a roster, the oldest deadline first. It skips a turn that is blocked, because the turn waits for
  * the store, for a terminated worker of the same name, or for another {@linkplain CrashSuspicion suspect}.
+ * A request can also {@linkplain Request#skipsBacklog skip the backlog}, for the workers that callers wait for.
  */
 final class DueTurns {
     /** A save or a comparison wakes the home for the turns that wait for it. If none comes, the home asks again after this time. */
@@ -59,74 +63,145 @@ final class DueTurns {
         if (!changes.isComparedIn(exchange.epoch())) {
             // This replica may be stale, so all turns wait until it is compared with the store
             long recheckAt = Math.max(deadlines.earliest(), now + SAVE_RECHECK_MILLIS);
-            return new Answer(List.of(), revoked, recheckAt, Roster.NEVER, false, false, 0, true, RosterNews.NONE);
+            return Answer.withoutTurns(revoked, recheckAt, Roster.NEVER);
         }
-        Set<String> called = request.onlyCalled() ? workers.calledNames() : null;
-        if (called != null && called.isEmpty()) {
+        if (request.onlyCalled() && workers.calledNames().isEmpty()) {
             // The next message asks for an exchange
             long dueSince = deadlines.earliest() == Roster.NEVER ? Roster.NEVER : workers.dueSince(deadlines.first());
-            return new Answer(List.of(), revoked, Roster.NEVER, dueSince, false, false, 0, true, RosterNews.NONE);
+            return Answer.withoutTurns(revoked, Roster.NEVER, dueSince);
         }
         blockedByCalls = new HashSet<>();
         lastHandOutAt = now;
         if (request.limit() > 0) {
             changes.onRequestForTurns(exchange.clusterTime(), request.recordsAttempts());
         }
-        List<WorkerSnapshot> due = new ArrayList<>();
-        long recheckAt = Roster.NEVER;
-        long waitingSince = Roster.NEVER;
-        long recordedAt = 0;
-        int suspects = 0;
-        int unsaved = 0;
-        while (deadlines.earliest() <= now && unsaved < MAX_UNSAVED_SKIPPED) {
-            int slot = deadlines.first();
-            String name = workers.name[slot];
-            WorkerEntry entry = workers.entry(slot);
-            Envelope message = nextMessage(slot, request, now);
-            boolean awaitsSend = message != null && mustWait(message, request);
-            boolean awaitsCall = request.awaitsCalls() && changes.isAwaited(name);
-            boolean awaitsSave = awaitsCall
-                    || awaitsSend
-                    || (request.awaitsCalls() && changes.isBehindWith(name))
-                    || (request.awaitsStore() && changes.isUnsaved(name));
-            boolean isBlocked = awaitsSave
-                    || attempts.hasOrphan(name)
-                    || (called != null && (message == null || !called.contains(name)));
-            if (!isBlocked && entry.isSuspect()) {
-                suspects++;
-                isBlocked = suspects > 1 || !request.takesSuspect();
-            }
-            if (!isBlocked && due.size() < request.limit()) {
-                statistics.recordWait(slot, now);
-                lifecycle.begin(
-                        slot,
-                        entry,
-                        exchange.firstToken() + due.size(),
-                        exchange,
-                        message,
-                        message != null && repeats.isRepeat(message, now));
-                due.add(workers.asStored(slot));
-                if (changes.recordsAttemptsOf(entry)) {
-                    changes.save(slot);
-                    recordedAt = changes.log().requiredNumber();
-                }
-                continue;
-            }
-            waitingSince = Math.min(waitingSince, workers.dueSince(slot));
-            if (!isBlocked) {
-                break; // the home can take no more turns
-            }
-            if (awaitsCall) {
-                blockedByCalls.add(name);
-            }
-            recheckAt = Math.min(recheckAt, now + (awaitsCall ? SAVE_RECHECK_MILLIS : RECHECK_MILLIS));
-            unsaved += awaitsSave ? 1 : 0;
-            deadlines.skip(slot);
+        return new HandOut(exchange, request).run(revoked);
+    }
+
+    /** The search of one exchange. */
+    private final class HandOut {
+        private final Exchange exchange;
+        private final Request request;
+        private final long now;
+        private final List<WorkerSnapshot> due = new ArrayList<>();
+        private long waitingSince = Roster.NEVER;
+        private long recordedAt;
+        private int suspects;
+        private boolean awaitsSave;
+
+        HandOut(Exchange exchange, Request request) {
+            this.exchange = exchange;
+            this.request = request;
+            this.now = exchange.now();
         }
-        long nextTurnAt = unsaved < MAX_UNSAVED_SKIPPED ? Math.min(recheckAt, deadlines.earliest()) : recheckAt;
-        deadlines.restoreSkipped();
-        return new Answer(
-                due, revoked, nextTurnAt, waitingSince, suspects > 0, unsaved > 0, recordedAt, true, RosterNews.NONE);
+
+        Answer run(long[] revoked) {
+            if (request.skipsBacklog()) {
+                beginCalled();
+            }
+            long nextTurnAt = beginOldest(request.skipsBacklog() ? 0 : request.limit());
+            long nextCallAt = Roster.NEVER;
+            for (String name : workers.calledNames()) {
+                nextCallAt = Math.min(nextCallAt, callAt(workers.find(name)));
+            }
+            return new Answer(
+                    due,
+                    revoked,
+                    nextTurnAt,
+                    nextCallAt,
+                    waitingSince,
+                    suspects > 0,
+                    awaitsSave,
+                    recordedAt,
+                    true,
+                    RosterNews.NONE);
+        }
+
+        /** Begins attempts by their deadlines, and returns when the next one is due. */
+        private long beginOldest(int limit) {
+            DeadlineIndex deadlines = workers.deadlines;
+            long recheckAt = Roster.NEVER;
+            int unsaved = 0;
+            while (deadlines.earliest() <= now && unsaved < MAX_UNSAVED_SKIPPED) {
+                int slot = deadlines.first();
+                String name = workers.name[slot];
+                WorkerEntry entry = workers.entry(slot);
+                Envelope message = nextMessage(slot, request, now);
+                boolean isUnsaved = checkUnsaved(name, message);
+                boolean isBlocked = isUnsaved
+                        || attempts.hasOrphan(name)
+                        || (request.onlyCalled()
+                                && (message == null || !workers.calledNames().contains(name)));
+                if (!isBlocked && entry.isSuspect()) {
+                    suspects++;
+                    isBlocked = suspects > 1 || !request.takesSuspect();
+                }
+                if (!isBlocked && due.size() < limit) {
+                    begin(slot, entry, message);
+                    continue;
+                }
+                waitingSince = Math.min(waitingSince, workers.dueSince(slot));
+                if (!isBlocked) {
+                    break; // the home can take no more turns
+                }
+                boolean awaitsCall = request.awaitsCalls() && changes.isAwaited(name);
+                if (awaitsCall) {
+                    blockedByCalls.add(name);
+                }
+                recheckAt = Math.min(recheckAt, now + (awaitsCall ? SAVE_RECHECK_MILLIS : RECHECK_MILLIS));
+                unsaved += isUnsaved ? 1 : 0;
+                deadlines.skip(slot);
+            }
+            long nextTurnAt = unsaved < MAX_UNSAVED_SKIPPED ? Math.min(recheckAt, deadlines.earliest()) : recheckAt;
+            deadlines.restoreSkipped();
+            return nextTurnAt;
+        }
+
+        /** Begins the next attempt of each called worker, the oldest message first. The slot breaks ties alike at all replicas. */
+        private void beginCalled() {
+            List<Integer> slots = workers.calledNames().stream()
+                    .map(workers::find)
+                    .filter(slot -> callAt(slot) <= now)
+                    .sorted(Comparator.<Integer>comparingLong(this::callAt).thenComparingInt(slot -> slot))
+                    .limit(request.limit())
+                    .toList();
+            slots.forEach(slot -> begin(slot, workers.entry(slot), nextMessage(slot, request, now)));
+        }
+
+        /** When a called worker can skip the backlog. A suspect never does, because suspects run one at a time. */
+        private long callAt(int slot) {
+            if (slot == NameIndex.ABSENT
+                    || workers.dueAt(slot) == Roster.NEVER
+                    || workers.entry(slot).isSuspect()) {
+                return Roster.NEVER;
+            }
+            String name = workers.name[slot];
+            long messageAt = Objects.requireNonNull(workers.firstMessage(slot)).dueAt();
+            boolean isBlocked = workers.dueAt(slot) > now
+                    || attempts.hasOrphan(name)
+                    || checkUnsaved(name, nextMessage(slot, request, now));
+            return isBlocked && messageAt <= now ? now + RECHECK_MILLIS : messageAt;
+        }
+
+        /** Returns whether the next attempt of a worker waits for the store, and notes that for the answer. */
+        private boolean checkUnsaved(String name, @Nullable Envelope message) {
+            boolean isUnsaved = (message != null && mustWait(message, request))
+                    || (request.awaitsCalls() && (changes.isAwaited(name) || changes.isBehindWith(name)))
+                    || (request.awaitsStore() && changes.isUnsaved(name));
+            awaitsSave |= isUnsaved;
+            return isUnsaved;
+        }
+
+        private void begin(int slot, WorkerEntry entry, @Nullable Envelope message) {
+            statistics.recordWait(slot, now);
+            boolean isRepeat = message != null && repeats.isRepeat(message, now);
+            lifecycle.begin(slot, entry, exchange.firstToken() + due.size(), exchange, message, isRepeat);
+            due.add(workers.asStored(slot));
+            if (changes.recordsAttemptsOf(entry)) {
+                changes.save(slot);
+                recordedAt = changes.log().requiredNumber();
+            }
+        }
     }
 
     /** Chooses what a due worker does next: whatever has been due for longer, so neither starves. Null for the scheduled turn. */

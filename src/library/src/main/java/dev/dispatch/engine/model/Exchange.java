@@ -84,6 +84,8 @@ public record Exchange(
      *     its own follow-ups
      * @param onlyCalled whether the home handles only the mailboxes in which a caller waits for a reply, because its application starts or stops
      * @param recordsAttempts whether the store gets each attempt before it begins. So a load can tell the lost run of a job from a missed one
+     * @param skipsBacklog whether the home takes only attempts of the workers for which a caller waits. Each such worker
+     *     keeps its own order of turn and messages. Needs {@code ProtocolFeature.CALLS_SKIP_BACKLOG}
      */
     public record Request(
             Set<UUID> processes,
@@ -93,7 +95,8 @@ public record Exchange(
             boolean awaitsStore,
             boolean awaitsCalls,
             boolean onlyCalled,
-            boolean recordsAttempts) {}
+            boolean recordsAttempts,
+            boolean skipsBacklog) {}
 
     /**
      * The answer to an exchange.
@@ -101,6 +104,7 @@ public record Exchange(
      * @param due the workers whose turns the process must run now, with their {@link WorkerEntry#attempt}
      * @param revoked the running attempts whose results will be refused
      * @param nextTurnAt when the next turn is due that no process has yet
+     * @param nextCallAt when a request that {@linkplain Request#skipsBacklog skips the backlog} can get an attempt
      * @param waitingSince since when the oldest due turn has been unable to begin; {@link Roster#NEVER} if none is
      * @param hasSuspect whether the turn of a suspect is due that no process has yet
      * @param awaitsSave whether a due turn waits for the store
@@ -112,6 +116,7 @@ public record Exchange(
             List<WorkerSnapshot> due,
             long[] revoked,
             long nextTurnAt,
+            long nextCallAt,
             long waitingSince,
             boolean hasSuspect,
             boolean awaitsSave,
@@ -119,7 +124,13 @@ public record Exchange(
             boolean isAtHome,
             RosterNews news) {
         public Answer(long[] revoked) {
-            this(List.of(), revoked, Roster.NEVER, Roster.NEVER, false, false, 0, false, RosterNews.NONE);
+            this(List.of(), revoked, Roster.NEVER, Roster.NEVER, Roster.NEVER, false, false, 0, false, RosterNews.NONE);
+        }
+
+        /** An answer to the home that hands out nothing. */
+        static Answer withoutTurns(long[] revoked, long nextTurnAt, long waitingSince) {
+            return new Answer(
+                    List.of(), revoked, nextTurnAt, Roster.NEVER, waitingSince, false, false, 0, true, RosterNews.NONE);
         }
 
         /** This answer with news, and with the time at which the roster needs an exchange even if no turn is due. */
@@ -128,6 +139,7 @@ public record Exchange(
                     due,
                     revoked,
                     Math.min(nextTurnAt, exchangeAt),
+                    nextCallAt,
                     waitingSince,
                     hasSuspect,
                     awaitsSave,

@@ -10,6 +10,7 @@ final class RosterForecast {
 
     private boolean isLoaded;
     private long nextTurnAt = Roster.NEVER;
+    private long nextCallAt = Roster.NEVER;
     private boolean hasSuspect;
 
     /** The earliest deadline that the roster has announced since the last exchange began. An announcement can overtake the answer. */
@@ -28,6 +29,15 @@ final class RosterForecast {
 
     long nextTurnAt() {
         return nextTurnAt;
+    }
+
+    /** See {@link Exchange.Answer#nextCallAt}. */
+    long nextCallAt() {
+        return nextCallAt;
+    }
+
+    void expectCallAt(long time) {
+        nextCallAt = Math.min(nextCallAt, time);
     }
 
     /** Whether a turn was due by this time, or in the last extra round. */
@@ -83,6 +93,7 @@ final class RosterForecast {
     void onAnswer(Exchange.Answer answer) {
         isLoaded |= answer.isAtHome();
         nextTurnAt = Math.min(answer.nextTurnAt(), announcedAt);
+        nextCallAt = answer.nextCallAt();
         hasSuspect = answer.hasSuspect();
         waitingSince = answer.waitingSince();
         unansweredSince = Roster.NEVER;

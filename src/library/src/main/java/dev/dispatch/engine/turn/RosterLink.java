@@ -21,6 +21,8 @@ final class RosterLink {
     private static final long MIN_TIMEOUT_MILLIS = 1_000;
     private static final long MAX_TIMEOUT_MILLIS = 30_000;
 
+    private static final int MAX_SKIPS_IN_A_ROW = 16;
+
     final int key;
     final OpenAttempts attempts = new OpenAttempts();
     final RosterForecast forecast = new RosterForecast();
@@ -46,6 +48,9 @@ final class RosterLink {
 
     /** The timeout of an exchange, which backs off while answers are slow. Hazelcast itself would wait 5 s for a backup that has moved. */
     private long timeoutMillis = MIN_TIMEOUT_MILLIS;
+
+    /** How many exchanges have skipped the backlog while calls were waiting without a break. */
+    private int skipsInARow;
 
     RosterLink(int key) {
         this.key = key;
@@ -77,6 +82,16 @@ final class RosterLink {
     /** Whether an exchange could begin now, and fetch turns that were due by this time. */
     boolean canFetch(long time) {
         return inFlight == null && hasDueTurns(time);
+    }
+
+    /** Whether an exchange could begin now, and fetch an attempt for which a caller waits. */
+    boolean canFetchCalled(long now) {
+        return inFlight == null && mayRequestTurns() && forecast.nextCallAt() <= now;
+    }
+
+    /** Now and then false during a flood of calls, which would otherwise take all exchanges from this roster's turns. */
+    boolean maySkipBacklog() {
+        return skipsInARow < MAX_SKIPS_IN_A_ROW;
     }
 
     /** Whether an exchange is due by this time, even if this instance has no capacity for more turns. */
@@ -140,6 +155,9 @@ final class RosterLink {
         deliverAt = Math.min(deliverAt, dueAt);
         undelivered.add(turn.result());
         needsSync |= turn.isUrgent();
+        if (turn.hasSkippedBacklog) {
+            forecast.expectCallAt(turn.control.beganAt()); // the call may be next in the mailbox, and gets this thread
+        }
     }
 
     /** Returns a turn to the roster without its result, as if it had not begun. */
@@ -206,6 +224,9 @@ final class RosterLink {
         deliverAt = Roster.NEVER;
         needsSync = false;
         latestToken = firstToken;
+        if (request != null && request.limit() > 0) {
+            skipsInARow = request.skipsBacklog() ? skipsInARow + 1 : 0;
+        }
         forecast.onExchangeSent();
         return inFlight;
     }
@@ -233,6 +254,7 @@ final class RosterLink {
             forecast.onAnswer(answer);
             inFlight = null;
             needsSync |= overdue != null;
+            skipsInARow = answer.nextCallAt() <= now ? skipsInARow : 0;
         }
         overdue = null;
         needsSync |= taken.size() < answer.due().size();

@@ -85,6 +85,18 @@ final class RosterLinks {
         return ordered;
     }
 
+    /** Returns the links that {@linkplain RosterLink#canFetchCalled can fetch for a caller}, the longest wait first. */
+    List<RosterLink> called(long now) {
+        List<RosterLink> called = new ArrayList<>();
+        for (RosterLink link : byKey.values()) {
+            if (link.canFetchCalled(now)) {
+                called.add(link);
+            }
+        }
+        called.sort(Comparator.comparingLong(link -> link.forecast.nextCallAt()));
+        return called;
+    }
+
     boolean isEmpty() {
         return byKey.isEmpty();
     }

@@ -46,6 +46,9 @@ final class RunningTurn<S> implements Turn {
     /** Whether the attempt has left its {@link OpenAttempts}. Only the thread of the loop uses it. */
     boolean hasLeft;
 
+    /** Whether the attempt was fetched ahead of older turns, because a caller waits. Set before it is submitted. */
+    boolean hasSkippedBacklog;
+
     private final WorkerKind<S> kind;
     private final int rosterKey;
     private final WorkerSnapshot worker;
@@ -330,7 +333,9 @@ final class RunningTurn<S> implements Turn {
     /** Whether the result must not wait for a batch, because a caller, a later message or the target of a follow-up may wait for it. */
     boolean isUrgent() {
         TurnEffects effects = result().effects();
-        return isMessage() || (effects != null && !effects.followUps().isEmpty());
+        return isMessage()
+                || hasSkippedBacklog
+                || (effects != null && !effects.followUps().isEmpty());
     }
 
     /** The trace that has sent the message or, in the first turn, has enlisted the worker; null without one. */

@@ -97,6 +97,11 @@ final class TurnExecutor {
         return rate == null ? Long.MAX_VALUE : rate.reserve(links.hasDueTurns(dueBy), takesTurns && room(links) > 0);
     }
 
+    /** How many turns may run at once now. */
+    int limit() {
+        return pools.limit();
+    }
+
     int busyThreads() {
         return threads.busy();
     }

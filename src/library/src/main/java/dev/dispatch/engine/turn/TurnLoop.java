@@ -8,6 +8,7 @@ import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.engine.turn.pool.PoolLimit;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.member.transport.BatchScope;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.time.Loop;
@@ -29,7 +30,8 @@ import org.springframework.util.ErrorHandler;
  *   <li>{@link #collectResults} buffers the result. The next exchange carries it to the roster, which commits it.
  * </ol>
  *
- * <p>A message takes the same path.
+ * <p>A message takes the same path. If an answer has left a {@code call} behind, the next free thread goes to its
+ * worker, within the {@link CallBudget}.
  *
  * <p>One thread runs all {@linkplain #step steps}, and sleeps in between until a deadline or an event. Any thread may call the other methods that
  * are not private. Durations use {@code Math.abs}, because the wall clock can step back.
@@ -56,6 +58,7 @@ public final class TurnLoop<S> {
     private final ClusterTracker cluster;
     private final TurnExecutor executor;
     private final UnrecordedTurns unrecorded;
+    private final CallBudget callBudget;
     private final ExchangeRounds rounds = new ExchangeRounds();
 
     private LoopPhase phase = LoopPhase.NEW;
@@ -110,6 +113,7 @@ public final class TurnLoop<S> {
         this.cluster = new ClusterTracker(client, links, this::interrupt);
         PoolLimit poolLimit = new PoolLimit(kind.name(), pools, kind.settings().limit(), clock);
         this.executor = new TurnExecutor(kind, threads, poolLimit, rate, events::wake);
+        this.callBudget = new CallBudget(kind.settings().rate());
         this.unrecorded = new UnrecordedTurns(kind.name(), executor, client.nanoTime());
     }
 
@@ -172,8 +176,9 @@ public final class TurnLoop<S> {
     }
 
     /**
-     * Sends an exchange to each roster whose results or turns were due in the last round. The earliest deadline goes first, and no exchange asks for
-     * more than its roster's share of the capacity. Returns the milliseconds until the next exchange is due.
+     * Sends an exchange to each roster whose results or turns were due in the last round. Waiting callers go first, and
+     * then the earliest deadline. No exchange asks for more than its roster's share of the capacity. Returns the
+     * milliseconds until the next exchange is due.
      */
     private long sendDueExchanges(long now) {
         long nextExtraRoundAt = links.advanceExtraRounds(now);
@@ -181,11 +186,14 @@ public final class TurnLoop<S> {
         boolean takesTurns = phase.beginsAttempts() && !cluster.isSuspended();
         int capacity = takesTurns ? executor.capacity(links) : 0;
         int share = executor.share(links.size());
+        for (RosterLink link : links.called(now)) {
+            if (capacity > 0 && mayCallsSkipBacklog()) {
+                capacity -= fetch(link, Math.min(capacity, share), link.maySkipBacklog(), now);
+            }
+        }
         for (RosterLink link : links.byDeadline()) {
             if (link.mustDeliver(dueBy) || (link.canFetch(dueBy) && capacity > 0)) {
-                Exchange.Request request = requestTurns(link, Math.min(capacity, share));
-                send(link, request, now);
-                capacity -= request.limit();
+                capacity -= fetch(link, Math.min(capacity, share), false, now);
             }
             activeAt = !link.isIdle() || link.hasDueTurns(now) ? now : activeAt;
         }
@@ -193,12 +201,19 @@ public final class TurnLoop<S> {
         return Math.min(Math.min(next, nextExtraRoundAt) - now, executor.reserveRate(links, dueBy, takesTurns));
     }
 
-    private Exchange.Request requestTurns(RosterLink link, int capacity) {
+    private boolean mayCallsSkipBacklog() {
+        return phase.takesScheduledTurns()
+                && callBudget.isAvailable()
+                && client.instances().allKnow(ProtocolFeature.CALLS_SKIP_BACKLOG);
+    }
+
+    /** Sends an exchange with a request for turns, and returns how much of the capacity it has reserved. */
+    private int fetch(RosterLink link, int capacity, boolean skipsBacklog, long now) {
         int limit = link.mayRequestTurns() ? capacity : 0;
         // Workers that are suspected of crashing instances run one at a time, so that the next crash shows the culprit
         boolean takesSuspect = link.forecast.hasSuspect() && !links.runsSuspect();
         boolean isStoreReachable = committer != null && committer.outage() == null;
-        return new Exchange.Request(
+        Exchange.Request request = new Exchange.Request(
                 cluster.processes(),
                 cluster.mayBeOutnumbered(),
                 limit,
@@ -206,7 +221,10 @@ public final class TurnLoop<S> {
                 kind.settings().awaitStore(),
                 isStoreReachable,
                 !phase.takesScheduledTurns() && !phase.isEnding(),
-                kind.isRecurring());
+                kind.isRecurring(),
+                skipsBacklog);
+        send(link, request, now);
+        return limit;
     }
 
     /** Sends the buffered results to a roster, with a request for turns unless that is null. */
@@ -254,6 +272,9 @@ public final class TurnLoop<S> {
                     .forEach(worker -> turns.add(new RunningTurn<>(
                             kind, link.key, worker, link.attempts.withdrawn, keys, clock, client.nanoTime())));
         }
+        if (exchange.request() != null && exchange.request().skipsBacklog()) {
+            turns.forEach(turn -> turn.hasSkippedBacklog = true);
+        }
         link.completeExchange(exchange, answer, turns, clock.millis());
         if (answer.recordedAt() != 0 && committer != null) {
             unrecorded.hold(turns, link.key, answer.recordedAt(), committer);
@@ -281,6 +302,7 @@ public final class TurnLoop<S> {
                 link.giveBackAfterMove(turn);
             }
             metrics.count(turn, now);
+            callBudget.count(turn.hasSkippedBacklog, turn.nanos(), executor.limit());
             if (!turn.isMessage()) {
                 rounds.recordTurn(turn.result().next().at(), now);
             }

@@ -73,7 +73,8 @@ class MailboxTests {
     }
 
     private List<WorkerSnapshot> exchange(int limit, TurnResult... results) {
-        Exchange.Request request = new Exchange.Request(Set.of(process), false, limit, true, false, true, false, false);
+        Exchange.Request request =
+                new Exchange.Request(Set.of(process), false, limit, true, false, true, false, false, false);
         Placement here = new Placement(process, "", Instant.ofEpochMilli(now));
         nextToken += 2;
         return roster.exchange(new Exchange(

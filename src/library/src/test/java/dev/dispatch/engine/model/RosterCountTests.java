@@ -101,7 +101,8 @@ class RosterCountTests {
     }
 
     private void exchange() {
-        Exchange.Request request = new Exchange.Request(Set.of(PROCESS), false, 3, true, false, false, false, false);
+        Exchange.Request request =
+                new Exchange.Request(Set.of(PROCESS), false, 3, true, false, false, false, false, false);
         Placement here = new Placement(PROCESS, "", Instant.ofEpochMilli(now));
         TurnResults results = TurnResults.of(running.stream().map(this::result).toList());
         nextToken += 4;

@@ -99,6 +99,7 @@ class WorkerRosterTests {
                                         awaitsStore,
                                         awaitsCalls,
                                         false,
+                                        false,
                                         false)
                                 : null,
                         nextToken,

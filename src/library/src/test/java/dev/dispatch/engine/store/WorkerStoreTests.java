@@ -228,7 +228,7 @@ class WorkerStoreTests {
                         new Placement(home, "Gotham", Instant.EPOCH),
                         home,
                         "web-1",
-                        new Exchange.Request(Set.of(home), false, limit, false, false, false, false, false),
+                        new Exchange.Request(Set.of(home), false, limit, false, false, false, false, false, false),
                         tokens.getAndAdd(limit + 1),
                         TurnResults.of(results),
                         new long[0],

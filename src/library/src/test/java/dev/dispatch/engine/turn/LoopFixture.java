@@ -2,7 +2,7 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.ArgumentMatchers.anyInt;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
@@ -51,7 +51,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A turn loop with one real roster and a manual clock. Its receiver appends each note to the state. Set the fields before {@link #start}. */
+/** A turn loop with real rosters and a manual clock. Its receiver appends each note to the state. Set the fields before {@link #start}. */
 final class LoopFixture {
     static final int ROSTER = 7;
 
@@ -67,6 +67,9 @@ final class LoopFixture {
     }
 
     WorkerRoster roster = new WorkerRoster();
+
+    /** Further rosters of the loop, by their keys. */
+    final Map<Integer, WorkerRoster> others = new HashMap<>();
 
     /** How much of {@link #now} comes from steps of the wall clock. */
     long clockStep;
@@ -134,12 +137,17 @@ final class LoopFixture {
         when(client.instances().self().id()).thenReturn(PROCESS);
         when(client.instances().host()).thenReturn("web-1");
         when(client.instances().processes()).thenReturn(Set.of(PROCESS));
-        when(client.rosters().own()).thenReturn(Set.of(ROSTER));
-        when(client.rosters().sweep(any()))
-                .thenReturn(CompletableFuture.completedStage(Map.of(ROSTER, new SweepReport(0, Roster.NEVER, true))));
-        when(client.rosters().exchange(eq(ROSTER), any(), any())).then(call -> {
+        when(client.instances().allKnow(any())).thenReturn(true);
+        Map<Integer, WorkerRoster> rosters = new HashMap<>(others);
+        rosters.put(ROSTER, roster);
+        Map<Integer, SweepReport> reports = new HashMap<>();
+        rosters.keySet().forEach(key -> reports.put(key, new SweepReport(0, Roster.NEVER, true)));
+        when(client.rosters().own()).thenReturn(rosters.keySet());
+        when(client.rosters().sweep(any())).thenReturn(CompletableFuture.completedStage(reports));
+        when(client.rosters().exchange(anyInt(), any(), any())).then(call -> {
             exchanges++;
-            Exchange.Answer answer = roster.exchange(call.getArgument(1), call.getArgument(2));
+            WorkerRoster target = Objects.requireNonNull(rosters.get(call.<Integer>getArgument(0)));
+            Exchange.Answer answer = target.exchange(call.getArgument(1), call.getArgument(2));
             afterExchange.run();
             return network.apply(answer);
         });
@@ -184,7 +192,11 @@ final class LoopFixture {
     }
 
     void enlist(String name) {
-        roster.calls()
+        enlist(roster, name);
+    }
+
+    void enlist(WorkerRoster target, String name) {
+        target.calls()
                 .enlist(
                         UUID.randomUUID(),
                         NewWorkers.of(List.of(Objects.requireNonNull(kind().initialWorker(name, now)))),
@@ -200,7 +212,11 @@ final class LoopFixture {
     }
 
     void call(String text) {
-        send(kind().newMessage("Ada", new Note(text, null), now, new Message.Caller(PROCESS, 1)));
+        call("Ada", text);
+    }
+
+    void call(String name, String text) {
+        send(kind().newMessage(name, new Note(text, null), now, new Message.Caller(PROCESS, 1)));
     }
 
     void send(Message message) {

@@ -86,6 +86,7 @@ record MessageBugs(WorkerSimulation world) {
                         answer.due().stream().map(MessageBugs::withoutRepeat).toList(),
                         answer.revoked(),
                         answer.nextTurnAt(),
+                        answer.nextCallAt(),
                         answer.waitingSince(),
                         answer.hasSuspect(),
                         answer.awaitsSave(),

@@ -221,7 +221,7 @@ class TurnLoopTests {
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(rosters));
         when(client.rosters().own()).thenReturn(rosters.keySet());
         Exchange.Answer backlog =
-                new Exchange.Answer(List.of(), new long[0], 0, 0, false, false, 0, true, RosterNews.NONE);
+                new Exchange.Answer(List.of(), new long[0], 0, Roster.NEVER, 0, false, false, 0, true, RosterNews.NONE);
         // Each roster answers once. Its second exchange stays in flight, and so keeps the threads that it has reserved
         Set<Integer> answered = new HashSet<>();
         List<Integer> reserved = new ArrayList<>();
@@ -426,20 +426,20 @@ class TurnLoopTests {
     @Test
     void loadedRosterIsAskedForTurns() {
         assertThat(requestAfter(LOADED))
-                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 256, false, false, false, false, false));
+                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 256, false, false, false, false, false, false));
     }
 
     @Test
     void rosterThatIsNotLoadedIsAskedForNoTurns() {
         assertThat(requestAfter(Map.of()))
-                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 0, false, false, false, false, false));
+                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 0, false, false, false, false, false, false));
     }
 
     @Test
     void suspendedInstanceTakesNoTurnsAndTellsItsRostersThatItMayBeOutnumbered() {
         isSuspended = true;
         assertThat(requestAfter(LOADED))
-                .isEqualTo(new Exchange.Request(Set.of(PROCESS), true, 0, false, false, false, false, false));
+                .isEqualTo(new Exchange.Request(Set.of(PROCESS), true, 0, false, false, false, false, false, false));
     }
 
     @ParameterizedTest
@@ -638,7 +638,7 @@ class TurnLoopTests {
     }
 
     private List<WorkerSnapshot> takeOver(WorkerRoster roster, UUID process, Set<UUID> processes, long token) {
-        Exchange.Request request = new Exchange.Request(processes, false, 1, true, false, false, false, false);
+        Exchange.Request request = new Exchange.Request(processes, false, 1, true, false, false, false, false, false);
         Placement here = new Placement(process, "", now);
         return roster.exchange(
                         new Exchange(here, process, "web-2", request, token, TurnResults.of(List.of()), new long[0], 0))

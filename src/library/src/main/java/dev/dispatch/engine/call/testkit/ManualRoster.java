@@ -141,7 +141,7 @@ public final class ManualRoster<S> implements RosterAccess, ReplySource {
 
     private Exchange.Answer exchange(int limit, List<TurnResult> results) {
         Exchange.Request request =
-                new Exchange.Request(Set.of(PROCESS), false, limit, true, false, false, false, false);
+                new Exchange.Request(Set.of(PROCESS), false, limit, true, false, false, false, false, false);
         Exchange.Answer answer = roster.exchange(
                 new Exchange(
                         new Placement(PROCESS, "", clock.now()),

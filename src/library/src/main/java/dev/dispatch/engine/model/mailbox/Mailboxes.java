@@ -16,7 +16,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.IntToLongFunction;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +26,9 @@ public final class Mailboxes {
     private final Map<UUID, Envelope> deadLetters = new LinkedHashMap<>();
     private final Set<UUID> waiting = new HashSet<>();
     private final Map<UUID, Envelope> unchecked = new LinkedHashMap<>();
+
+    /** For each name, the number of waiting messages that expect a reply. */
+    private final Map<String, Integer> calls = new LinkedHashMap<>();
 
     /** For each time of sending, the number of mailboxes whose first message has that time. */
     private final NavigableMap<Long, Integer> firstsBySentAt = new TreeMap<>();
@@ -55,7 +57,7 @@ public final class Mailboxes {
             waiting.add(envelope.id());
         }
         skipPositions(envelope.position());
-        countBytes(envelope, 1);
+        count(envelope, 1);
     }
 
     /** Removes an envelope that is present. This takes constant time for a dead letter, and for the first message of a mailbox. */
@@ -74,28 +76,35 @@ public final class Mailboxes {
             }
             waiting.remove(envelope.id());
         }
-        countBytes(envelope, -1);
+        count(envelope, -1);
     }
 
-    private void countBytes(Envelope envelope, int change) {
+    private void count(Envelope envelope, int change) {
         if (envelope.isDead()) {
             deadBytes += change * envelope.heapBytes();
             largeDeadBodies.count(envelope.message().body().length, change);
         } else {
             waitingBytes += change * envelope.heapBytes();
             largeWaitingBodies.count(envelope.message().body().length, change);
+            if (envelope.message().caller() != null) {
+                calls.merge(envelope.name(), change, Mailboxes::sumUnlessZero);
+            }
         }
     }
 
     private void countFirst(Envelope first, int change) {
-        firstsBySentAt.merge(first.message().sentAt(), change, (a, b) -> a + b == 0 ? null : a + b);
+        firstsBySentAt.merge(first.message().sentAt(), change, Mailboxes::sumUnlessZero);
+    }
+
+    private static @Nullable Integer sumUnlessZero(int count, int change) {
+        return count + change == 0 ? null : count + change;
     }
 
     /** Replaces the first envelope of a mailbox by another one of the same message. */
     public void replaceFirst(Envelope envelope) {
         Deque<Envelope> mailbox = Objects.requireNonNull(byName.get(envelope.name()));
-        countBytes(mailbox.removeFirst(), -1);
-        countBytes(envelope, 1);
+        count(mailbox.removeFirst(), -1);
+        count(envelope, 1);
         mailbox.addFirst(envelope);
     }
 
@@ -113,13 +122,9 @@ public final class Mailboxes {
         return Collections.unmodifiableSet(byName.keySet());
     }
 
-    /** The names whose mailboxes have a message that expects a reply. Reads all mailboxes. */
+    /** A view of the names whose mailboxes have a message that expects a reply. Replicas can differ in the order. */
     public Set<String> calledNames() {
-        return byName.values().stream()
-                .flatMap(Deque::stream)
-                .filter(each -> each.message().caller() != null)
-                .map(Envelope::name)
-                .collect(Collectors.toSet());
+        return Collections.unmodifiableSet(calls.keySet());
     }
 
     /** The message that a worker handles now or next; null if it has none. */

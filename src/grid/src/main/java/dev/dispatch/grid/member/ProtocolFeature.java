@@ -1,0 +1,35 @@
+package dev.dispatch.grid.member;
+
+import com.hazelcast.cluster.Member;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A behaviour of a command that an older backup would replay with another result. Each member announces the features
+ * that it knows, and an owner uses one only while all members know it. So upgrades and rollbacks need no full stop.
+ *
+ * <p>An older member joins without data, so the owners see it before it gets a backup. The names are part of the
+ * protocol.
+ */
+public enum ProtocolFeature {
+    /** An exchange can fetch the attempts for which callers wait, ahead of older turns. */
+    CALLS_SKIP_BACKLOG;
+
+    /** The value of {@link MemberConfig#FEATURES} in this version. */
+    static String attribute() {
+        return Arrays.stream(values()).map(Enum::name).collect(Collectors.joining("\n"));
+    }
+
+    public static Set<ProtocolFeature> knownToAll(Collection<Member> members) {
+        return Arrays.stream(values())
+                .filter(feature -> members.stream().allMatch(feature::isKnownTo))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private boolean isKnownTo(Member member) {
+        String known = member.getAttribute(MemberConfig.FEATURES);
+        return known != null && known.lines().anyMatch(name()::equals);
+    }
+}
