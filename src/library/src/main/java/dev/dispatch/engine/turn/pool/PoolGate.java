@@ -11,33 +11,38 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Admits the turns of all kinds to one connection pool. A turn waits here before its first connection. There are three rules:
+ * Admits the turns of all kinds to one connection pool. A turn waits here, in its {@linkplain KindLanes lane}, before
+ * its first connection. These are the rules:
  *
  * <ol>
  *   <li>A turn enters while more than a fifth of the pool is free. That fifth is the share of the application.
- *   <li>A slow kind leaves one more connection free, so that it cannot starve a kind with quick queries.
+ *   <li>If there are several lanes, the last connection of the turns' share is reserved for lanes that hold none. So
+ *       slow turns cannot starve the other lanes.
+ *   <li>A slow turn can take the reserve too, because nobody knows its length beforehand. So a lane with short turns
+ *       may borrow one connection of the application, if that leaves the application another one.
  *   <li>One turn for every four connections may always be inside, so that a busy application cannot stop all turns.
  * </ol>
  *
- * <p>The gate counts the connections in use rather than the turns, because many turns return their connection long before they end. Thread-safe.
+ * <p>The gate counts the connections in use rather than the turns, because many turns return their connection long
+ * before they end. Thread-safe.
  */
 public final class PoolGate {
-    /** The pool does not announce a free connection, so the first waiting turn of each kind polls. */
+    /** The pool does not announce a free connection, so the first waiting turn of each lane polls. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** How long a turn may need from the gate to its connection. Until then, the pool does not count the turn. */
     private static final long ARRIVAL_MILLIS = 2;
 
-    /** The first turns of a kind need longer to arrive, because they load classes and may start the pool. */
+    /** The first turns of a lane need longer to arrive, because they load classes and may start the pool. */
     private static final long COLD_ARRIVAL_MILLIS = 3_000;
 
-    /** A kind is slow if it takes the last connection that turns may use, and no connection is free after this time. */
-    private static final long QUICK_QUERY_MILLIS = 20;
+    /** A lane that has taken the reserve still holds it if its next turn waits for this long. */
+    private static final long QUICK_QUERY_MILLIS = 100;
 
-    /** How long a kind then counts as slow. */
-    private static final long SLOW_MILLIS = 5_000;
+    /** A short turn ends within this time after it has entered. */
+    private static final long SHORT_TURN_MILLIS = 1_000;
 
-    /** The queue of one kind at this gate. */
+    /** A queue of similar turns. The gate guards its mutable fields. */
     final class Lane {
         /** Held by the turn that enters next. */
         private final Lock head = new ReentrantLock(true);
@@ -48,20 +53,18 @@ public final class PoolGate {
         private long firstEnteredAt;
         private boolean isWarm;
         private int inside;
-        private long foundSlowAt;
+        private boolean hasShortTurns;
 
-        private Lane(String kind, Set<Thread> turns) {
+        /** Whether the first of the turns inside took the reserve, and the reserve has come back quickly since. */
+        private boolean returnsReserve;
+
+        /** Since when the next turn waits; 0 if the last try succeeded. */
+        private long refusedSince;
+
+        private Lane(String kind, Set<Thread> turns, boolean hasShortTurns) {
             this.kind = kind;
             this.turns = turns;
-        }
-
-        ApplicationPool pool() {
-            return pool;
-        }
-
-        /** How many turns the gate admits even if the pool is full. */
-        int guaranteedTurns() {
-            return Math.max(1, pool.size().getAsInt() / 4);
+            this.hasShortTurns = hasShortTurns;
         }
 
         /** How many turns wait in this lane. */
@@ -89,8 +92,8 @@ public final class PoolGate {
             }
         }
 
-        void leave() {
-            release(this);
+        void leave(long millisInside) {
+            release(this, millisInside);
         }
     }
 
@@ -106,9 +109,8 @@ public final class PoolGate {
     private int expectedUse;
 
     // The turn that has entered last
-    private Lane lastLane = new Lane("", Set.of());
+    private Lane lastLane = new Lane("", Set.of(), false);
     private long lastEnteredAt;
-    private boolean lastCountsAsQuick;
 
     public PoolGate(ApplicationPool pool, InstantSource clock) {
         this.pool = pool;
@@ -116,9 +118,19 @@ public final class PoolGate {
         this.callers = new PoolCallers(pool, this::hasWaitingTurn, clock);
     }
 
-    /** {@code turns} is a view of the threads that run turns of the kind. */
-    Lane newLane(String kind, Set<Thread> turns) {
-        Lane lane = new Lane(kind, turns);
+    /** How many turns the gate admits even if the pool is full. */
+    int guaranteedTurns() {
+        return Math.max(1, pool.size().getAsInt() / 4);
+    }
+
+    /**
+     * Adds a permanent lane.
+     *
+     * @param turns a view of the threads that run turns of the kind
+     * @param hasShortTurns what to assume until a turn has ended
+     */
+    Lane newLane(String kind, Set<Thread> turns, boolean hasShortTurns) {
+        Lane lane = new Lane(kind, turns, hasShortTurns);
         lanes.add(lane);
         return lane;
     }
@@ -134,29 +146,39 @@ public final class PoolGate {
     synchronized boolean tryEnter(Lane lane) {
         long now = clock.millis();
         int size = pool.size().getAsInt();
-        int used = pool.active().getAsInt() + pool.waiting().getAsInt();
-        int shareOfTurns = size - Math.max(1, size / 5);
-        updateExpectedUse(used, now);
-        if (used >= shareOfTurns) {
-            detectSlowKind(lane, now);
-        }
+        int share = Math.max(1, size - Math.max(1, size / 5));
+        int reserve = lanes.size() > 1 && share > 1 ? 1 : 0;
+        updateExpectedUse(pool.active().getAsInt() + pool.waiting().getAsInt(), now);
 
-        // If a kind has more turns inside than the pool has connections, its turns do not keep their connections
-        boolean isSlow = Math.abs(now - lane.foundSlowAt) < SLOW_MILLIS && lane.inside <= size;
-        boolean hasRoom = expectedUse < Math.max(1, isSlow ? shareOfTurns - 1 : shareOfTurns);
-        boolean isGuaranteed = turnsInside < lane.guaranteedTurns();
-        if (!hasRoom && !isGuaranteed) {
+        boolean hasRoom = expectedUse < share - reserve || turnsInside < guaranteedTurns();
+        if (!hasRoom && !mayTakeReserve(lane, share, size)) {
+            lane.refusedSince = lane.refusedSince == 0 ? now : lane.refusedSince;
+            lane.returnsReserve &= Math.abs(now - lane.refusedSince) < QUICK_QUERY_MILLIS;
             return false;
         }
 
+        if (lane.inside == 0) {
+            lane.returnsReserve = !hasRoom;
+        }
+        lane.refusedSince = 0;
         lane.firstEnteredAt = lane.firstEnteredAt == 0 ? now : lane.firstEnteredAt;
         lane.inside++;
         turnsInside++;
         expectedUse++;
         lastLane = lane;
         lastEnteredAt = now;
-        lastCountsAsQuick = !isSlow;
         return true;
+    }
+
+    private boolean mayTakeReserve(Lane lane, int share, int size) {
+        if (lane.inside > 0) {
+            // If a lane has more turns inside than the pool has connections, its turns do not keep their connections
+            return expectedUse < share && (lane.returnsReserve || lane.inside > size);
+        }
+        // The application's connections do not use up the reserve: their threads may wait for this very turn
+        int heldByTurns = Math.min(turnsInside, expectedUse);
+        int borrowable = lane.hasShortTurns && size - share > 1 ? 1 : 0;
+        return expectedUse < size && heldByTurns < share + borrowable;
     }
 
     /** Trusts a lower count of the pool only when the last turn has had time to take its connection. */
@@ -167,14 +189,8 @@ public final class PoolGate {
         }
     }
 
-    private void detectSlowKind(Lane lane, long now) {
-        if (lane == lastLane && lastCountsAsQuick && Math.abs(now - lastEnteredAt) > QUICK_QUERY_MILLIS) {
-            lane.foundSlowAt = now;
-            lastCountsAsQuick = false;
-        }
-    }
-
-    private synchronized void release(Lane lane) {
+    private synchronized void release(Lane lane, long millisInside) {
+        lane.hasShortTurns = millisInside < SHORT_TURN_MILLIS;
         lane.isWarm = true;
         lane.inside--;
         turnsInside--;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The back pressure of the {@linkplain PoolGate gates} on one kind. While turns wait at a gate, the kind begins only a few more turns than have
  * passed. The others stay in their rosters, where they need no thread and can still be paused. If the kind reaches its limit
- * and no turn waits, the limit doubles, up to the ceiling of the {@link PoolBackoff}.
+ * and no turn waits, the limit grows, up to the ceiling of the {@link PoolBackoff}.
  *
  * <p>The threads of turns call {@link #openTicket}. Only the loop of the kind calls the other methods.
  */
@@ -20,17 +20,24 @@ public final class PoolLimit {
 
     private static final int INITIAL_LIMIT = 8;
 
+    /** A turn is light if it needs no connection, or ends within this time after it has asked for one. */
+    private static final long LIGHT_TURN_MILLIS = 100;
+
+    /** The factor by which the limit grows while exchanges use it up. */
+    private static final int FAST_GROWTH = 4;
+
     /** How many turns may wait at a gate, ready for the next free connection. */
     private static final int SPARE_TURNS = 2;
 
     private static final int AVERAGED_ADJUSTMENTS = 8;
 
-    private final List<PoolGate.Lane> lanes;
+    private final List<KindLanes> lanes;
     private final int maximum;
     private final InstantSource clock;
     private final PoolBackoff backoff;
     private final Set<Thread> running = ConcurrentHashMap.newKeySet();
     private final AtomicInteger endedSinceAdjustment = new AtomicInteger();
+    private volatile boolean wasLastTurnLight;
     private int limit;
     private long adjustedAt;
 
@@ -42,7 +49,8 @@ public final class PoolLimit {
 
     /** {@code maximum} is the {@code limit} in the settings of the kind. */
     public PoolLimit(String kind, List<PoolGate> gates, int maximum, InstantSource clock) {
-        this.lanes = gates.stream().map(gate -> gate.newLane(kind, running)).toList();
+        this.lanes =
+                gates.stream().map(gate -> new KindLanes(gate, kind, running)).toList();
         this.maximum = maximum;
         this.clock = clock;
         this.backoff = new PoolBackoff(maximum);
@@ -54,10 +62,15 @@ public final class PoolLimit {
         if (lanes.isEmpty()) {
             return null;
         }
-        PoolTicket ticket = new PoolTicket(
-                lanes, clock, endedSinceAdjustment::incrementAndGet, () -> running.remove(Thread.currentThread()));
+        PoolTicket ticket =
+                new PoolTicket(lanes, clock, this::onEndedTurn, () -> running.remove(Thread.currentThread()));
         running.add(Thread.currentThread());
         return ticket;
+    }
+
+    private void onEndedTurn(long millisWithPool) {
+        endedSinceAdjustment.incrementAndGet();
+        wasLastTurnLight = millisWithPool < LIGHT_TURN_MILLIS;
     }
 
     /** How many turns may run at once now. */
@@ -76,30 +89,40 @@ public final class PoolLimit {
         }
         adjustedAt = now;
         int waiting = 0;
-        for (PoolGate.Lane lane : lanes) {
-            waiting += lane.waiting();
+        int waitingJobs = 0;
+        for (KindLanes each : lanes) {
+            waiting += each.waiting();
+            waitingJobs += each.waitingJobs();
         }
         int passed = Math.max(0, running.size() - waiting);
         int ended = endedSinceAdjustment.getAndSet(0);
         // About as many turns will end before the next adjustment, and their successors should be ready
         int spare = SPARE_TURNS + ended;
         updateBackoff(passed, now);
-        // Short turns rarely run at this moment, but they use up the limit while they travel to and from their rosters
-        int grown = Math.max(2 * passed, openTurns + ended >= limit ? limit + ended : limit);
-        limit = Math.min(backoff.ceiling(), waiting > 0 ? passed + spare : grown);
+        // A recurring job that waits must not keep the other jobs from their lanes
+        int wanted = waiting > 0 ? passed + spare + waitingJobs : grownLimit(openTurns, passed, ended);
+        limit = Math.min(backoff.ceiling(), wanted);
 
-        for (PoolGate.Lane lane : lanes) {
-            bottleneck = lane.waiting() > 0 ? lane.pool() : bottleneck;
+        for (KindLanes each : lanes) {
+            bottleneck = each.waiting() > 0 ? each.gate.pool : bottleneck;
         }
         boolean isDelayed = waiting > 0 || backoff.ceiling() < Math.min(maximum, 2 * passed);
         delayedShare += ((isDelayed ? 1 : 0) - delayedShare) / AVERAGED_ADJUSTMENTS;
     }
 
+    private int grownLimit(int openTurns, int passed, int ended) {
+        if (2 * passed <= limit && openTurns >= limit && wasLastTurnLight) {
+            // Most turns travel to or from their rosters. Results are rare if exchanges are slow, so do not await them
+            return FAST_GROWTH * limit;
+        }
+        return Math.max(2 * passed, openTurns + ended >= limit ? limit + ended : limit);
+    }
+
     private void updateBackoff(int passed, long now) {
-        for (PoolGate.Lane lane : lanes) {
-            int queued = lane.pool().countQueued(running);
-            if (queued > lane.guaranteedTurns()) {
-                bottleneck = lane.pool();
+        for (KindLanes each : lanes) {
+            int queued = each.gate.pool.countQueued(running);
+            if (queued > each.gate.guaranteedTurns()) {
+                bottleneck = each.gate.pool;
                 backoff.onCongestion(passed - queued, now);
                 return;
             }

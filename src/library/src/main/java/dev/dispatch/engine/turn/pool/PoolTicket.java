@@ -3,23 +3,29 @@ package dev.dispatch.engine.turn.pool;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Leads the turns of one thread through the {@linkplain PoolGate gates} of the pools that they use, and measures how long the present turn waits
- * there. That thread opens and closes the ticket. Any thread may ask for the time.
+ * there. That thread opens and closes the ticket. Any thread may ask about the wait.
  */
 public final class PoolTicket implements AutoCloseable {
-    private final List<PoolGate.Lane> lanes;
+    private final List<KindLanes> lanes;
     private final InstantSource clock;
-    private final Runnable onEndedTurn;
+    private final LongConsumer onEndedTurn;
     private final Runnable onClose;
     private final List<Runnable> releases = new ArrayList<>();
+    private @Nullable String job;
+    private boolean isCall;
     private boolean hasUsedPool;
-    private boolean isWaiting;
+    private long firstUsedAt;
+    private volatile @Nullable String awaitedPool;
     private long waitingSince;
     private long earlierWaitMillis;
 
-    PoolTicket(List<PoolGate.Lane> lanes, InstantSource clock, Runnable onEndedTurn, Runnable onClose) {
+    /** {@code onEndedTurn} gets the milliseconds since the turn first asked for a connection; 0 if it never did. */
+    PoolTicket(List<KindLanes> lanes, InstantSource clock, LongConsumer onEndedTurn, Runnable onClose) {
         this.lanes = lanes;
         this.clock = clock;
         this.onEndedTurn = onEndedTurn;
@@ -27,43 +33,62 @@ public final class PoolTicket implements AutoCloseable {
         watchPools();
     }
 
+    /**
+     * Chooses the lane of the next turn.
+     *
+     * @param job the name of its recurring job; null for other workers
+     * @param isCall whether the turn handles a message whose caller waits
+     */
+    public void beginTurn(@Nullable String job, boolean isCall) {
+        this.job = job;
+        this.isCall = isCall;
+    }
+
     private void watchPools() {
-        for (PoolGate.Lane lane : lanes) {
-            releases.add(lane.pool().beforeFirstUse(() -> enter(lane)));
+        for (KindLanes each : lanes) {
+            releases.add(each.gate.pool.beforeFirstUse(() -> enter(each)));
         }
     }
 
-    private void enter(PoolGate.Lane lane) {
+    private void enter(KindLanes ofPool) {
+        firstUsedAt = hasUsedPool ? firstUsedAt : clock.millis();
         hasUsedPool = true;
         if (ApplicationPool.isInTransaction()) {
             return; // turns that hold a connection of one pool, and wait at the gate of another, could deadlock
         }
-        setWaiting(true);
+        PoolGate.Lane lane = ofPool.select(job, isCall);
+        setAwaitedPool(ofPool.gate.pool.bean());
         try {
             lane.enter();
-            releases.add(lane::leave);
+            long enteredAt = clock.millis();
+            releases.add(() -> lane.leave(Math.abs(clock.millis() - enteredAt)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while waiting for a connection", e);
         } finally {
-            setWaiting(false);
+            setAwaitedPool(null);
         }
     }
 
-    private synchronized void setWaiting(boolean waiting) {
+    private synchronized void setAwaitedPool(@Nullable String bean) {
         earlierWaitMillis = waitedMillis();
         waitingSince = clock.millis();
-        isWaiting = waiting;
+        awaitedPool = bean;
+    }
+
+    /** The bean name of the pool at whose gate the turn waits now; null if it waits at none. */
+    public @Nullable String awaitedPool() {
+        return awaitedPool;
     }
 
     /** How long the turn has waited at gates so far. */
     public synchronized long waitedMillis() {
-        return earlierWaitMillis + (isWaiting ? Math.max(0, clock.millis() - waitingSince) : 0);
+        return earlierWaitMillis + (awaitedPool != null ? Math.max(0, clock.millis() - waitingSince) : 0);
     }
 
     /** Leaves the gates, and prepares for the next turn. After a turn that has used no pool, the hooks are still in place. */
     public void endTurn() {
-        onEndedTurn.run();
+        onEndedTurn.accept(hasUsedPool ? Math.abs(clock.millis() - firstUsedAt) : 0);
         if (hasUsedPool) {
             release();
             watchPools();

@@ -13,7 +13,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -22,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -95,10 +95,15 @@ class PoolLimitTests {
     }
 
     private void begin(PoolLimit kind, int turns, Callable<?> work) {
+        begin(kind, turns, ticket -> {}, work);
+    }
+
+    private void begin(PoolLimit kind, int turns, Consumer<PoolTicket> prepare, Callable<?> work) {
         for (int i = 0; i < turns; i++) {
             Thread thread = new Thread(() -> {
                 try {
                     try (PoolTicket ticket = Objects.requireNonNull(kind.openTicket())) {
+                        prepare.accept(ticket);
                         work.call();
                         ticket.endTurn();
                     }
@@ -112,6 +117,11 @@ class PoolLimitTests {
             threads.add(thread);
             thread.start();
         }
+    }
+
+    private boolean query() {
+        new JdbcTemplate(pool).execute("SELECT 1");
+        return true;
     }
 
     /** A query that lasts until the test ends. */
@@ -206,12 +216,13 @@ class PoolLimitTests {
     void kindsShareAPoolAndEachPoolCountsAlone() {
         PoolLimit reporting = kind();
         begin(kind(), 10, () -> slowQuery(pool));
+        awaitActive(pool, 7);
         begin(kind(), 10, () -> slowQuery(pool));
         awaitActive(pool, 8);
         begin(reporting, 10, () -> slowQuery(reports));
 
-        awaitActive(reports, 8);
-        assertThat(limitAfter(reporting, 20)).isEqualTo(8 + 2);
+        awaitActive(reports, 7);
+        assertThat(limitAfter(reporting, 20)).isEqualTo(7 + 2);
         assertThat(reporting.describeBottleneck()).isNull(); // a moment proves nothing
         limitAfter(reporting, 200);
         assertThat(reporting.describeBottleneck()).contains("10 connections of the pool 'reports'");
@@ -220,6 +231,7 @@ class PoolLimitTests {
     @Test
     void kindThatTakesNoConnectionReachesItsLimitBesideAFullPool() {
         begin(kind(), 10, () -> slowQuery(pool));
+        awaitActive(pool, 8);
         PoolLimit calls = kind();
 
         for (int limit = 8; limit < 256; limit *= 2) {
@@ -268,49 +280,71 @@ class PoolLimitTests {
         }
     }
 
-    @Test
-    void gateForgetsATurnThatThePoolCountedTwice() {
-        AtomicInteger active = new AtomicInteger();
-        AtomicInteger waiting = new AtomicInteger();
-        PoolGate gate = new PoolGate(new ApplicationPool("", List.of(), () -> 10, active::get, waiting::get), clock);
-        PoolGate.Lane lane = gate.newLane("sites", Set.of());
-        while (gate.tryEnter(lane)) {
-            waiting.set(active.incrementAndGet() == 3 ? 1 : 0);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void slowExchangesRaiseTheLimitOnlyAfterALightTurn(boolean isLight) {
+        PoolLimit kind = kind();
+        kind.adjust(8, now.addAndGet(20));
+        assertThat(kind.limit()).isEqualTo(8);
+        try (PoolTicket ticket = Objects.requireNonNull(kind.openTicket())) {
+            query();
+            now.addAndGet(isLight ? 5 : 25_000);
+            ticket.endTurn();
         }
-        assertThat(active).hasValue(7);
 
-        now.addAndGet(3_000);
+        for (int round = 0; round < 3; round++) {
+            kind.adjust(kind.limit(), now.addAndGet(20));
+        }
 
-        assertThat(gate.tryEnter(lane)).isTrue();
+        assertThat(kind.limit()).isEqualTo(isLight ? 256 : 9);
     }
 
     @Test
-    void slowKindLeavesAConnectionToKindsWithBriefQueries() {
-        AtomicInteger active = new AtomicInteger();
-        PoolGate gate = new PoolGate(new ApplicationPool("", List.of(), () -> 10, active::get, () -> 0), clock);
-        PoolGate.Lane slow = gate.newLane("slow", Set.of());
-        PoolGate.Lane brief = gate.newLane("brief", Set.of());
-        while (gate.tryEnter(slow)) {
-            active.incrementAndGet();
-        }
-        now.addAndGet(100);
-        assertThat(gate.tryEnter(slow)).isFalse();
-        active.decrementAndGet();
-        slow.leave();
+    void firstTurnOfAnotherKindDoesNotWaitForImports() {
+        PoolLimit other = kind();
+        begin(kind(), 10, () -> slowQuery(pool));
+        awaitActive(pool, 7);
 
-        assertThat(gate.tryEnter(slow)).isFalse();
-        assertThat(gate.tryEnter(brief)).isTrue();
-        now.addAndGet(3_000);
-        for (int turn = 0; turn < 256; turn++) { // they go on without their connections
-            assertThat(gate.tryEnter(brief)).isTrue();
-            assertThat(gate.tryEnter(brief)).isFalse();
-            now.addAndGet(2);
-        }
-        active.incrementAndGet(); // a request of the application
-        now.addAndGet(100);
-        assertThat(gate.tryEnter(brief)).isFalse();
-        active.decrementAndGet();
-        assertThat(gate.tryEnter(brief)).isTrue();
+        begin(other, 3, this::query);
+
+        await().until(() -> completed.get() == 3);
+    }
+
+    @Test
+    void callPassesTheTurnsOfItsKindThatWaitAtTheGate() {
+        PoolLimit kind = kind();
+        begin(kind, 10, () -> slowQuery(pool));
+        awaitActive(pool, 8);
+
+        begin(kind, 1, ticket -> ticket.beginTurn(null, true), this::query);
+
+        await().until(() -> completed.get() == 1);
+    }
+
+    @Test
+    void quickRecurringJobDoesNotWaitForSlowOnes() {
+        PoolLimit jobs = kind();
+        begin(jobs, 1, ticket -> ticket.beginTurn("tick", false), this::query);
+        await().until(() -> completed.get() == 1);
+        AtomicInteger imports = new AtomicInteger();
+        begin(jobs, 12, ticket -> ticket.beginTurn("import" + imports.incrementAndGet(), false), () -> slowQuery(pool));
+        awaitActive(pool, 8);
+        assertThat(limitAfter(jobs, 40)).isGreaterThan(12);
+
+        begin(jobs, 1, ticket -> ticket.beginTurn("tick", false), this::query);
+
+        await().until(() -> completed.get() == 2);
+    }
+
+    @Test
+    void ticketNamesThePoolOnlyWhileItsTurnWaits() {
+        List<PoolTicket> tickets = new CopyOnWriteArrayList<>();
+        begin(kind(), 9, tickets::add, () -> slowQuery(reports));
+        awaitActive(reports, 8);
+
+        assertThat(tickets).map(PoolTicket::awaitedPool).containsOnlyOnce("reports");
+        stop();
+        assertThat(tickets).map(PoolTicket::awaitedPool).containsOnlyNulls();
     }
 
     @Test

@@ -1,0 +1,145 @@
+package dev.dispatch.engine.turn.pool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The rules of the gate, on a pool that only counts. */
+class PoolGateTests {
+    private static final long IMPORT_MILLIS = 25_000;
+
+    private int size = 10;
+    private int active;
+    private int waiting;
+    private long now = 1_800_000_000_000L;
+    private final PoolGate gate = new PoolGate(
+            new ApplicationPool("", List.of(), () -> size, () -> active, () -> waiting),
+            () -> Instant.ofEpochMilli(now));
+    private final PoolGate.Lane imports = lane();
+
+    private PoolGate.Lane lane() {
+        return gate.newLane("", Set.of(), false);
+    }
+
+    /** Lets turns enter and keep their connections, until the next one has waited for a second. Returns how many. */
+    private int fill(PoolGate.Lane lane) {
+        int before = active;
+        while (gate.tryEnter(lane)) {
+            active++;
+        }
+        now += 1_000;
+        assertThat(gate.tryEnter(lane)).isFalse();
+        return active - before;
+    }
+
+    private void end(PoolGate.Lane lane, long millisInside) {
+        active--;
+        lane.leave(millisInside);
+    }
+
+    private boolean takesShortTurn(PoolGate.Lane lane) {
+        boolean hasEntered = gate.tryEnter(lane);
+        if (hasEntered) {
+            lane.leave(1);
+        }
+        return hasEntered;
+    }
+
+    @Test
+    void onlyKindKeepsTheWholeShare() {
+        assertThat(fill(imports)).isEqualTo(8);
+        end(imports, IMPORT_MILLIS);
+        assertThat(fill(imports)).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 0", "2, 1, 0", "3, 1, 1", "5, 3, 1", "10, 7, 1", "50, 39, 1"})
+    void kindThatTurnsSlowLeavesTheReserve(int connections, int taken, int reserve) {
+        size = connections;
+        PoolGate.Lane other = lane();
+        assertThat(takesShortTurn(imports)).isTrue();
+
+        assertThat(fill(imports)).isEqualTo(taken);
+        assertThat(fill(other)).isEqualTo(reserve);
+    }
+
+    @Test
+    void connectionsOfTheApplicationDoNotUseUpTheReserve() {
+        PoolGate.Lane other = lane();
+        fill(imports);
+        active += 2;
+
+        assertThat(takesShortTurn(other)).isTrue();
+    }
+
+    @Test
+    void secondSlowKindHoldsTheReserveOnlyUntilAnyImportEnds() {
+        PoolGate.Lane exports = lane();
+        fill(imports);
+        assertThat(fill(exports)).isOne();
+        assertThat(fill(lane())).isZero();
+
+        end(imports, IMPORT_MILLIS);
+
+        assertThat(fill(imports) + fill(exports)).isZero();
+        assertThat(takesShortTurn(lane())).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, false", "10, true"})
+    void shortTurnBorrowsAConnectionUnlessTheApplicationHasOnlyOne(int connections, boolean borrows) {
+        size = connections;
+        PoolGate.Lane quick = lane();
+        takesShortTurn(quick);
+        fill(imports);
+        fill(lane());
+
+        assertThat(takesShortTurn(quick)).isEqualTo(borrows);
+    }
+
+    @Test
+    void kindsThatTurnSlowBorrowOneConnectionOnce() {
+        fill(imports);
+        PoolGate.Lane first = gate.newLane("", Set.of(), true);
+        PoolGate.Lane second = gate.newLane("", Set.of(), true);
+
+        assertThat(fill(first) + fill(second)).isOne();
+        end(first, IMPORT_MILLIS);
+        assertThat(fill(first)).isZero();
+    }
+
+    @Test
+    void turnsThatGoOnWithoutTheirConnectionsShareTheReserve() {
+        PoolGate.Lane brief = lane();
+        takesShortTurn(brief);
+        fill(imports);
+
+        for (int turn = 0; turn < 256; turn++) {
+            assertThat(gate.tryEnter(imports)).isFalse();
+            assertThat(gate.tryEnter(brief)).isTrue();
+            assertThat(gate.tryEnter(brief)).isFalse();
+            now += 2;
+        }
+        active++; // a request of the application
+        assertThat(fill(brief)).isZero();
+        active--;
+        assertThat(gate.tryEnter(brief)).isTrue();
+    }
+
+    @Test
+    void gateForgetsATurnThatThePoolCountedTwice() {
+        while (gate.tryEnter(imports)) {
+            waiting = ++active == 3 ? 1 : 0;
+        }
+        assertThat(active).isEqualTo(7);
+
+        now += 3_000;
+
+        assertThat(gate.tryEnter(imports)).isTrue();
+    }
+}
