@@ -39,7 +39,7 @@ const STATUSES = {
   retrying: ({ nextAttemptAt }) => [`Next attempt ${fromNow(nextAttemptAt)}`, "failure"],
   postponed: ({ nextAttemptAt }) => [`Postponed; next attempt ${fromNow(nextAttemptAt)}`, "warning"],
   held: () => ["Waits for a change of the worker, or after a crash", "warning"],
-  due: () => ["Waits for a free thread or the store"],
+  due: () => ["Waits for older turns, a free thread or the store"],
   dead: ({ deadSince }) => [`Gave up ${ago(deadSince)}`, "failure"],
 };
 

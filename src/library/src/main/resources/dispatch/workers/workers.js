@@ -50,7 +50,7 @@ async function poll(maxPauseMillis) {
     const show = await load();
     if (request !== latest) return;
     showNavigation();
-    showWaiting(kinds, kindName);
+    showWaiting(kinds, kindName, workerName);
     showConnection("live", "Live", "");
     answeredAt = new Date();
     show();

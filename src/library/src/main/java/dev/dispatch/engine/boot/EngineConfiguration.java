@@ -1,5 +1,6 @@
 package dev.dispatch.engine.boot;
 
+import dev.dispatch.engine.console.DelaySurvey;
 import com.hazelcast.config.EvictionPolicy;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.MaxSizePolicy;
@@ -45,6 +46,7 @@ class EngineConfiguration {
             CompactType.register(config, WorkerProtocol.types());
             CompactType.register(config, OutboxTypes.all());
             CompactType.register(config, ConsoleTypes.all());
+            DelaySurvey.configure(config);
 
             Transport.configure(config);
         };

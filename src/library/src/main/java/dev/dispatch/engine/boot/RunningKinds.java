@@ -1,5 +1,7 @@
 package dev.dispatch.engine.boot;
 
+import dev.dispatch.engine.turn.Delay;
+import dev.dispatch.engine.console.DelaySurvey;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.boot.KindDirectory.Description;
 import dev.dispatch.engine.call.FollowUpDelivery;
@@ -76,6 +78,7 @@ final class RunningKinds {
     private final KindClient.Context calls;
     private final WorkerEvents events;
     private final List<PoolGate> gates;
+    private final DelaySurvey delays;
 
     /** Starts no thread before the first follow-up. After the stop, the next owners of the rosters forward the rest. */
     private final ScheduledExecutorService forwarding = new ScheduledThreadPoolExecutor(
@@ -105,6 +108,7 @@ final class RunningKinds {
         this.store = store;
         this.gates = pools.stream().map(pool -> new PoolGate(pool, clock)).toList();
         member.getUserContext().put(OwnerClocks.KEY, new OwnerClocks(clock, clusterClock));
+        this.delays = new DelaySurvey(member, this::ownDelays);
         this.events = engine.getBean(WorkerEvents.class);
         HeapSurvey survey = new HeapSurvey(
                 instances, rosterClients, 1 + properties.cluster().backups(), CurrentTurn::bytesOfAllFollowUps);
@@ -191,6 +195,14 @@ final class RunningKinds {
         ForeignKind kind = new ForeignKind(description, rosters(description.name()), clock);
         var unused = startKind(kind, List.of()); // it takes no turns, so it needs no connection pool
         return kind;
+    }
+
+    private List<Delay> ownDelays() {
+        return turnLoops().stream().flatMap(loop -> loop.delay().stream()).toList();
+    }
+
+    DelaySurvey delays() {
+        return delays;
     }
 
     HeapBudget heap() {

@@ -47,7 +47,7 @@ public record ConsoleRoutes(
         KindLookup kinds,
         Supplier<Optional<WorkerStore>> store,
         Supplier<Instances> instances,
-        Supplier<Overview> overview) {
+        Supplier<Overview> overview, Supplier<DelaySurvey> delays) {
     public static final String TRACE_ID = "{traceId}";
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -76,6 +76,7 @@ public record ConsoleRoutes(
                 .POST(root + "/api/kinds/{kind}/{list:messages|dead-letters}/retry", messageActions::retry)
                 .POST(root + "/api/kinds/{kind}/{list:messages|dead-letters}/discard", messageActions::discard)
                 .GET(root + "/api/outbox", new OutboxController(store)::list)
+                .GET(root + "/api/delays", this::listDelays)
                 .GET(api, kindsApi::list)
                 .GET(kind, workers::list)
                 .DELETE(kind, actions::terminateAll)
@@ -89,6 +90,11 @@ public record ConsoleRoutes(
                 .route(path(root + "/api/**"), Http::noRoute)
                 .filter(this::guard)
                 .build();
+    }
+
+    private ServerResponse listDelays(ServerRequest request) {
+        Http.parameters(request);
+        return Http.json(delays.get().read());
     }
 
     /** Checks the access, and turns each exception into a problem detail. */

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.turn;
 
+import java.util.stream.Stream;
+import java.util.Objects;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -90,6 +92,10 @@ final class OpenAttempts {
                 .filter(turn -> !turn.control.hasBegun())
                 .mapToLong(turn -> turn.lateness(now))
                 .reduce(0, Math::max);
+    }
+
+    Stream<Delay.ConnectionWait> connectionWaits() {
+        return open().stream().map(RunningTurn::connectionWait).filter(Objects::nonNull);
     }
 
     void interrupt(String reason) {

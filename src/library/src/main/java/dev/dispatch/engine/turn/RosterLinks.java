@@ -146,6 +146,10 @@ final class RosterLinks {
         return next;
     }
 
+    List<Delay.ConnectionWait> connectionWaits() {
+        return byKey.values().stream().flatMap(link -> link.attempts.connectionWaits()).toList();
+    }
+
     long sampleLongestWait(long now) {
         return byKey.values().stream()
                 .mapToLong(link -> link.sampleLongestWait(now))

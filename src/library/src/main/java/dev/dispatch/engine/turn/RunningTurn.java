@@ -277,6 +277,14 @@ final class RunningTurn<S> implements Turn {
         return kind.timeoutSetting(name());
     }
 
+    /** Null unless the attempt waits for a connection now. */
+    Delay.@Nullable ConnectionWait connectionWait() {
+        PoolTicket ticket = poolTicket;
+        String pool = ticket == null ? null : ticket.awaitedPool();
+        // After the result, the ticket serves the next turn of its thread
+        return pool == null || hasResult() ? null : new Delay.ConnectionWait(name(), pool, poolWaitMillis());
+    }
+
     private long poolWaitMillis() {
         PoolTicket ticket = poolTicket;
         return ticket == null ? 0 : ticket.waitedMillis();

@@ -18,6 +18,9 @@ final class TurnExecutor {
     private final @Nullable RateLimit<RunningTurn<?>> rate;
     private final TurnThreads threads;
 
+    /** Whether all threads were busy at some time since the last {@link #describeBottleneck}. */
+    private boolean hasReachedLimit;
+
     /** For {@code wakeLoop}, see {@link TurnThreads}. */
     TurnExecutor(
             WorkerKind<?> kind,
@@ -54,7 +57,9 @@ final class TurnExecutor {
         // Nothing wakes the loop when a thread goes on with a queued turn, or when a turn reaches a pool
         boolean mustPoll = threads.hasQueued()
                 || (threads.busy() > 0 && pools.limit() < kind.settings().limit());
-        if (threads.grow(now)) {
+        boolean canGrow = threads.grow(now);
+        hasReachedLimit |= threads.busy() >= kind.settings().limit();
+        if (canGrow) {
             return GROW_MILLIS;
         }
         return mustPoll ? PoolLimit.ADJUST_MILLIS : Long.MAX_VALUE;
@@ -106,15 +111,17 @@ final class TurnExecutor {
         return threads.busy();
     }
 
-    /** Names the setting that probably delays turns, for the log. Returns null if none is known. */
+    /** Names the setting that probably delays turns, for the log and the console. Returns null if none is known. */
     @Nullable
     String describeBottleneck() {
+        boolean wasAtLimit = hasReachedLimit;
+        hasReachedLimit = false;
         String pool = pools.describeBottleneck();
         if (pool != null) {
             return pool;
         }
         String prefix = "dispatch.workers." + kind.name();
-        if (threads.busy() >= kind.settings().limit()) {
+        if (wasAtLimit) {
             return "%d run at once; %s.limit can allow more"
                     .formatted(kind.settings().limit(), prefix);
         }

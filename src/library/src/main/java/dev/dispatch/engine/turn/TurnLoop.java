@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import java.util.Optional;
 import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.Exchange;
@@ -75,6 +76,7 @@ public final class TurnLoop<S> {
     private long monitoredAt;
     private long exchangeFailedAt;
 
+    private volatile Optional<Delay> delay = Optional.empty();
     private volatile boolean isIdle;
     private volatile boolean haveTurnsEnded;
 
@@ -347,8 +349,25 @@ public final class TurnLoop<S> {
         if (Math.abs(now - monitoredAt) >= MONITOR_MILLIS) {
             monitoredAt = now;
             links.forEach(link -> link.enforceTimeouts(now));
-            metrics.report(executor.busyThreads(), links.sampleLongestWait(now), describeBottleneck(), now);
+            long waitMillis = links.sampleLongestWait(now);
+            String bottleneck = describeBottleneck();
+            metrics.report(executor.busyThreads(), waitMillis, bottleneck, now);
+            delay = findDelay(waitMillis, bottleneck);
         }
+    }
+
+    private Optional<Delay> findDelay(long backlogMillis, @Nullable String bottleneck) {
+        List<Delay.ConnectionWait> connections = links.connectionWaits();
+        long waitMillis = connections.stream().mapToLong(Delay.ConnectionWait::waitMillis).reduce(backlogMillis, Math::max);
+        if (waitMillis < Delay.MIN_MILLIS || !phase.takesScheduledTurns()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Delay(kind.name(), client.instances().self().name(), waitMillis, bottleneck, connections));
+    }
+
+    /** Why turns or messages waited here within the last second; empty if none did. */
+    public Optional<Delay> delay() {
+        return delay;
     }
 
     /** Says what may delay due turns; null if nothing is known, or if the delay is intended. */

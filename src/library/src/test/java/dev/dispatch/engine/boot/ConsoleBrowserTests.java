@@ -214,6 +214,7 @@ class ConsoleBrowserTests {
         try (Browser browser = open("/workers/reports")) {
             browser.awaitText("[data-name=Annual] .next", "stuck for");
             browser.awaitText("[data-name=Monthly] .next", "s late");
+            browser.awaitText("#delays", "1 run at once; dispatch.workers.reports.limit can allow more");
 
             browser.click("#filters [data-status=overdue]");
             browser.awaitText("#matching", "1 overdue worker");

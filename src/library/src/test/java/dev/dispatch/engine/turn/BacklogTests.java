@@ -27,10 +27,10 @@ class BacklogTests {
     private final LoopFixture loop = new LoopFixture();
     private final Queue<Runnable> threads = new ArrayDeque<>();
     private final List<String> attempts = new ArrayList<>();
+    private final WorkerRoster other = new WorkerRoster();
+    private final TurnLoop<String> turns;
 
-    @BeforeEach
-    void startWithABacklog() {
-        WorkerRoster other = new WorkerRoster();
+    BacklogTests() {
         loop.others.put(1, other);
         loop.settings.put("limit", "1");
         loop.threads = threads::add;
@@ -45,7 +45,7 @@ class BacklogTests {
         IntStream.range(0, 100).forEach(number -> loop.enlist("Neighbour " + number));
         loop.enlist("Ada");
         loop.schedule = state -> Schedule.never();
-        loop.start();
+        turns = loop.start();
         run(2);
         attempts.clear();
     }
@@ -90,6 +90,19 @@ class BacklogTests {
     }
 
     @Test
+    void delayNamesTheLimitUntilTheBacklogIsGone() {
+        run(5);
+        assertThat(turns.delay().orElseThrow().reason()).contains("dispatch.workers.notes.limit");
+
+        for (WorkerRoster roster : List.of(loop.roster, other)) {
+            roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), loop.now);
+        }
+        threads.remove().run();
+        loop.pass(3_000);
+        assertThat(turns.delay()).isEmpty();
+    }
+
+    @Test
     void callOfAPausedWorkerWaitsForTheResume() {
         loop.call("Bob", "a");
         loop.pass(1);
@@ -114,10 +127,10 @@ class BacklogTests {
 
     @ParameterizedTest
     @CsvSource({"250, 10", "1000, 25", "4000, 40"})
-    void floodOfCallsLeavesHalfOfTheTimeToTurns(int callMillis, int turns) {
+    void floodOfCallsLeavesHalfOfTheTimeToTurns(int callMillis, int expected) {
         flood(callMillis);
 
-        assertThat(run(50)).filteredOn(each -> each.startsWith("turn")).hasSizeBetween(turns - 2, turns + 2);
+        assertThat(run(50)).filteredOn(each -> each.startsWith("turn")).hasSizeBetween(expected - 2, expected + 2);
     }
 
     @Test
