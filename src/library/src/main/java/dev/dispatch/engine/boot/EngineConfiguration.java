@@ -1,11 +1,11 @@
 package dev.dispatch.engine.boot;
 
-import dev.dispatch.engine.console.DelaySurvey;
 import com.hazelcast.config.EvictionPolicy;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.MaxSizePolicy;
 import dev.dispatch.engine.cluster.protocol.WorkerProtocol;
 import dev.dispatch.engine.console.ConsoleTypes;
+import dev.dispatch.engine.console.DelaySurvey;
 import dev.dispatch.engine.store.outbox.OutboxTypes;
 import dev.dispatch.engine.turn.TurnLoopLifecycle;
 import dev.dispatch.grid.member.CompactType;

@@ -1,7 +1,5 @@
 package dev.dispatch.engine.boot;
 
-import dev.dispatch.engine.turn.Delay;
-import dev.dispatch.engine.console.DelaySurvey;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.boot.KindDirectory.Description;
 import dev.dispatch.engine.call.FollowUpDelivery;
@@ -16,9 +14,11 @@ import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
 import dev.dispatch.engine.cluster.protocol.OwnerClocks;
+import dev.dispatch.engine.console.DelaySurvey;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.CurrentTurn;
+import dev.dispatch.engine.turn.Delay;
 import dev.dispatch.engine.turn.NamingStrategyCheck;
 import dev.dispatch.engine.turn.NewsListener;
 import dev.dispatch.engine.turn.TurnLoop;

@@ -61,7 +61,8 @@ class WorkersWebConfiguration {
                         kind -> engine.runningKinds().strandedRosters(kind)),
                 engine::store,
                 engine::instances,
-                engine::overview, () -> engine.runningKinds().delays());
+                engine::overview,
+                () -> engine.runningKinds().delays());
         return RouterFunctions.nest(own.negate(), console.routes());
     }
 

@@ -47,7 +47,8 @@ public record ConsoleRoutes(
         KindLookup kinds,
         Supplier<Optional<WorkerStore>> store,
         Supplier<Instances> instances,
-        Supplier<Overview> overview, Supplier<DelaySurvey> delays) {
+        Supplier<Overview> overview,
+        Supplier<DelaySurvey> delays) {
     public static final String TRACE_ID = "{traceId}";
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);

@@ -45,7 +45,7 @@ public final class DelaySurvey {
     }
 
     /** Leaves out the instances that do not answer within a second, or whose version does not know the question. */
-    List<Delay> read() {
+    public List<Delay> read() {
         List<CompletableFuture<Delays>> answers =
                 cluster.getMembers().stream().map(this::ask).toList();
         return answers.stream().flatMap(answer -> answer.join().all().stream()).toList();

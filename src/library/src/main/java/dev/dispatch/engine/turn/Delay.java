@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
-import org.jspecify.annotations.Nullable;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Why the turns and messages of a kind wait at an instance.
@@ -10,7 +10,12 @@ import java.util.List;
  * @param reason the probable bottleneck, with the setting that controls it; null if none is known
  * @param connections the attempts that have begun, but wait for a connection
  */
-public record Delay(String kind, String instance, long waitMillis, @Nullable String reason, List<ConnectionWait> connections) {
+public record Delay(
+        String kind,
+        String instance,
+        long waitMillis,
+        @Nullable String reason,
+        List<ConnectionWait> connections) {
     /** A shorter wait is normal for a busy kind. */
     static final long MIN_MILLIS = 1_000;
 

@@ -1,15 +1,15 @@
 package dev.dispatch.engine.turn;
 
-import java.util.stream.Stream;
-import java.util.Objects;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The attempts that one roster has handed to this instance, and that have no result yet. Some run, and the others are still queued. Only the thread of
@@ -80,6 +80,10 @@ final class OpenAttempts {
         long[] tokens = new long[open().size() + parked.size()];
         Arrays.setAll(tokens, i -> i < size ? turns.get(i).token() : parked.get(i - size));
         return tokens;
+    }
+
+    boolean hasSkippedBacklog() {
+        return open().stream().anyMatch(turn -> turn.hasSkippedBacklog);
     }
 
     boolean hasSuspect() {

@@ -144,6 +144,12 @@ final class RosterLink {
         return (request != null && request.takesSuspect()) || attempts.hasSuspect();
     }
 
+    /** Whether this instance has, or has asked for, an attempt that skips the backlog. */
+    boolean skipsBacklog() {
+        Exchange.Request request = awaitedRequest();
+        return (request != null && request.skipsBacklog()) || attempts.hasSkippedBacklog();
+    }
+
     /** How long the oldest due turn has been unable to begin, in milliseconds. Must be called about once a second. */
     long sampleLongestWait(long now) {
         return Math.max(forecast.sampleLongestWait(isOwn, now), attempts.longestWait(now));

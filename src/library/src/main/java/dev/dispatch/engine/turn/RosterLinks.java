@@ -117,6 +117,10 @@ final class RosterLinks {
         return byKey.values().stream().anyMatch(RosterLink::runsSuspect);
     }
 
+    boolean skipsBacklog() {
+        return byKey.values().stream().anyMatch(RosterLink::skipsBacklog);
+    }
+
     int requestedTurns() {
         return byKey.values().stream().mapToInt(RosterLink::requestedTurns).sum();
     }
@@ -147,7 +151,9 @@ final class RosterLinks {
     }
 
     List<Delay.ConnectionWait> connectionWaits() {
-        return byKey.values().stream().flatMap(link -> link.attempts.connectionWaits()).toList();
+        return byKey.values().stream()
+                .flatMap(link -> link.attempts.connectionWaits())
+                .toList();
     }
 
     long sampleLongestWait(long now) {

@@ -97,6 +97,10 @@ final class RunningTurn<S> implements Turn {
      */
     boolean run(@Nullable PoolTicket ticket) {
         poolTicket = ticket;
+        if (ticket != null) {
+            Message message = message();
+            ticket.beginTurn(kind.isRecurring() ? name() : null, message != null && message.caller() != null);
+        }
         startNanos = nanoTime.getAsLong();
         if (!control.begin(token(), withdrawn, clock.millis())) {
             return false;

@@ -84,6 +84,11 @@ final class TurnExecutor {
                 : Math.max(0, Math.min(room(links), rate.capacity() - links.requestedTurns()));
     }
 
+    /** Whether the settings of the kind allow another attempt, even if the back pressure of a pool does not. */
+    boolean hasSpareThread(RosterLinks links) {
+        return rate == null && links.turnCount() < kind.settings().limit();
+    }
+
     /**
      * The most turns that one exchange may ask for. A request reserves capacity until its answer. So all rosters get equal shares, and a roster that
      * answers late does not delay the others.

@@ -1,6 +1,5 @@
 package dev.dispatch.engine.turn;
 
-import java.util.Optional;
 import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.Exchange;
@@ -17,6 +16,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ErrorHandler;
@@ -188,10 +188,8 @@ public final class TurnLoop<S> {
         boolean takesTurns = phase.beginsAttempts() && !cluster.isSuspended();
         int capacity = takesTurns ? executor.capacity(links) : 0;
         int share = executor.share(links.size());
-        for (RosterLink link : links.called(now)) {
-            if (capacity > 0 && mayCallsSkipBacklog()) {
-                capacity -= fetch(link, Math.min(capacity, share), link.maySkipBacklog(), now);
-            }
+        if (takesTurns) {
+            capacity = fetchForCallers(capacity, share, now);
         }
         for (RosterLink link : links.byDeadline()) {
             if (link.mustDeliver(dueBy) || (link.canFetch(dueBy) && capacity > 0)) {
@@ -201,6 +199,25 @@ public final class TurnLoop<S> {
         }
         long next = Math.max(links.nextExchangeAfter(dueBy), phase.isEnding() ? now : rounds.nextRoundAt());
         return Math.min(Math.min(next, nextExtraRoundAt) - now, executor.reserveRate(links, dueBy, takesTurns));
+    }
+
+    /** Fetches the attempts for which callers wait, and returns the capacity that is left. */
+    private int fetchForCallers(int capacity, int share, long now) {
+        List<RosterLink> called = links.called(now);
+        if (called.isEmpty() || !mayCallsSkipBacklog()) {
+            return capacity;
+        }
+        if (capacity == 0 && executor.hasSpareThread(links) && !links.skipsBacklog()) {
+            // The turns wait for connections, but calls have their own lane at the pool. So one call at a time can run
+            fetch(called.get(0), 1, true, now);
+        }
+        int left = capacity;
+        for (RosterLink link : called) {
+            if (left > 0) {
+                left -= fetch(link, Math.min(left, share), link.maySkipBacklog(), now);
+            }
+        }
+        return left;
     }
 
     private boolean mayCallsSkipBacklog() {
@@ -358,11 +375,13 @@ public final class TurnLoop<S> {
 
     private Optional<Delay> findDelay(long backlogMillis, @Nullable String bottleneck) {
         List<Delay.ConnectionWait> connections = links.connectionWaits();
-        long waitMillis = connections.stream().mapToLong(Delay.ConnectionWait::waitMillis).reduce(backlogMillis, Math::max);
+        long waitMillis =
+                connections.stream().mapToLong(Delay.ConnectionWait::waitMillis).reduce(backlogMillis, Math::max);
         if (waitMillis < Delay.MIN_MILLIS || !phase.takesScheduledTurns()) {
             return Optional.empty();
         }
-        return Optional.of(new Delay(kind.name(), client.instances().self().name(), waitMillis, bottleneck, connections));
+        return Optional.of(
+                new Delay(kind.name(), client.instances().self().name(), waitMillis, bottleneck, connections));
     }
 
     /** Why turns or messages waited here within the last second; empty if none did. */

@@ -389,7 +389,9 @@ class TurnLoopTests {
 
         assertThat(entries(roster).filter(entry -> entry.attempt() != null)).hasSize(8);
         verify(metrics, atLeastOnce()).report(anyInt(), anyLong(), contains("'dataSource'"), anyLong());
-        assertThat(loop.delay().orElseThrow().connections()).hasSize(8).allMatch(wait -> wait.pool().equals("dataSource"));
+        assertThat(loop.delay().orElseThrow().connections())
+                .hasSize(8)
+                .allMatch(wait -> wait.pool().equals("dataSource"));
         active.set(0);
         await().pollInterval(Duration.ofMillis(1)).until(() -> {
             now = now.plusMillis(loop.step());

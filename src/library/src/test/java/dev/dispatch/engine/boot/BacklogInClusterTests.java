@@ -1,0 +1,71 @@
+package dev.dispatch.engine.boot;
+
+import static dev.dispatch.engine.boot.BacklogApplication.DUE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.dispatch.engine.console.DelaySurvey;
+import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.Workers;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+@Slow
+class BacklogInClusterTests {
+    private static final String LIMIT = "--dispatch.workers.accounts.limit=2";
+
+    @Test
+    void callsAndRecurringJobsPassTurnsThatHoldTheConnections() throws SQLException {
+        String database = PostgresqlServer.shared().createDatabase();
+        try (var application = BacklogApplication.start(FreePorts.first(), database);
+                Connection own =
+                        DriverManager.getConnection(database, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
+                Statement lock = own.createStatement()) {
+            lock.execute("SELECT pg_advisory_lock(1)");
+            Workers<String> accounts = DeviceApplication.workers(application, "accounts");
+            accounts.enlist("Ada", "idle");
+            BacklogApplication.enlist(accounts, 100, BacklogApplication.LOCKING);
+            DelaySurvey delays =
+                    application.getBean(WorkerEngine.class).runningKinds().delays();
+            await().untilAsserted(() -> assertThat(delays.read())
+                    .anyMatch(delay -> !delay.connections().isEmpty()));
+            List<Long> ticks =
+                    application.getBean(BacklogApplication.Ticker.class).ticks();
+            int ticksBefore = ticks.size();
+
+            assertThat(accounts.call("Ada", new BacklogApplication.Deposit())).isEqualTo("idle, paid");
+
+            await().until(() -> ticks.size() > ticksBefore);
+        }
+    }
+
+    @Test
+    void callsPassABacklogThatEachInstanceReports() {
+        int port = FreePorts.first();
+        String database = PostgresqlServer.shared().createDatabase();
+        try (var first = BacklogApplication.start(port, database, LIMIT);
+                var second = BacklogApplication.start(port, database, LIMIT)) {
+            Workers<String> accounts = DeviceApplication.workers(first, "accounts");
+            BacklogApplication.enlist(accounts, 4_000, DUE);
+            accounts.enlist("Ada", "idle");
+            accounts.enlist("Bob", DUE);
+            DelaySurvey delays =
+                    second.getBean(WorkerEngine.class).runningKinds().delays();
+            await().untilAsserted(() -> assertThat(delays.read())
+                    .hasSize(2)
+                    .allSatisfy(delay -> assertThat(delay.reason()).contains("dispatch.workers.accounts.limit")));
+
+            assertThat(accounts.call("Ada", new BacklogApplication.Deposit())).isEqualTo("idle, paid");
+            assertThat(accounts.call("Bob", new BacklogApplication.Deposit())).isEqualTo("due, billed, paid");
+
+            assertThat(accounts.stream().filter(account -> account.state().equals(DUE)))
+                    .hasSizeGreaterThan(2_000);
+        }
+    }
+}
