@@ -17,6 +17,7 @@ import dev.dispatch.engine.cluster.protocol.OwnerClocks;
 import dev.dispatch.engine.console.DelaySurvey;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.store.save.CrashCheck;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.Delay;
 import dev.dispatch.engine.turn.NamingStrategyCheck;
@@ -140,7 +141,7 @@ final class RunningKinds {
      *
      * @throws StartRefusedException if the settings or the stored states of a kind do not fit this instance
      */
-    void start(Collection<KindClient<?>> kinds, KindDirectory directory) {
+    void start(Collection<KindClient<?>> kinds, KindDirectory directory, CrashCheck crashes) {
         new MemberKinds(member.getCluster()).warnOfMissingKinds();
         for (KindClient<?> kind : kinds) {
             NamingStrategyCheck.run(
@@ -149,7 +150,7 @@ final class RunningKinds {
                     instances.processes().size() > 1,
                     store);
         }
-        store.ifPresent(opened -> opened.connect(member, instances, calls.acknowledgments(), heap()));
+        store.ifPresent(opened -> opened.connect(member, instances, calls.acknowledgments(), heap(), crashes));
         watch = rosterClients.values().stream()
                 .findAny()
                 .map(any -> ClusterMonitor.start(member, any, clock, failures.of("cluster-watch")));

@@ -7,6 +7,7 @@ import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.membership.Overview;
 import dev.dispatch.engine.store.save.CommitStatus;
+import dev.dispatch.engine.store.save.CrashCheck;
 import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.ApplicationPool;
@@ -156,8 +157,6 @@ final class WorkerEngine
             Set<String> exclusiveKinds = context.test().isTest() ? Set.of() : Set.copyOf(kinds.keySet());
             membership = store.map(
                     opened -> new MembershipService(opened.instanceTable(), properties, exclusiveKinds, failures));
-            membership.ifPresent(service ->
-                    store.orElseThrow().commitLoop().setCrashCheck(service::hasSeenCrash, service::wasLastLossAStop));
         }
     }
 
@@ -179,7 +178,8 @@ final class WorkerEngine
         runningKinds = Optional.of(new RunningKinds(context, store, pools, clock));
         Predicate<UUID> isListed = process ->
                 membership.map(service -> service.directory().isListed(process)).orElse(true);
-        runningKinds().start(kinds.values(), new KindDirectory(member().getCluster(), isListed));
+        CrashCheck crashes = membership.map(MembershipService::crashCheck).orElse(CrashCheck.NONE);
+        runningKinds().start(kinds.values(), new KindDirectory(member().getCluster(), isListed), crashes);
         logStart();
     }
 
@@ -314,7 +314,7 @@ final class WorkerEngine
 
     /** An instance that has never held rosters has nothing to save. Its last save could wait for a permit or an owner, and then log an error. */
     private void skipLastSave() {
-        store.ifPresent(opened -> opened.commitLoop().abort());
+        store.ifPresent(WorkerStore::abort);
     }
 
     private void closeStore() {

@@ -7,13 +7,16 @@ import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.model.SaveLog;
+import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.OutboxTable;
 import dev.dispatch.engine.store.outbox.RelayNotifier;
+import dev.dispatch.engine.store.save.CommitContext;
 import dev.dispatch.engine.store.save.CommitLoop;
 import dev.dispatch.engine.store.save.CommitStatus;
+import dev.dispatch.engine.store.save.CrashCheck;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.TaskFailures;
 import dev.dispatch.grid.member.PeerMessage;
@@ -26,6 +29,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +50,7 @@ public final class WorkerStore {
 
     private final WorkerTable table;
     private final CommitStatus status;
-    private final CommitLoop loop;
+    private final ErrorHandler failures;
     private final StoreConnections connections;
     private final InstanceTable instances;
     private final StoreReader reader;
@@ -57,6 +61,9 @@ public final class WorkerStore {
     private final Map<String, KindRosters> rosters = new ConcurrentHashMap<>();
     private final Map<String, OutboxRelay.Kind> relayed = new ConcurrentHashMap<>();
     private final Map<String, Duration> keepEnded = new ConcurrentHashMap<>();
+
+    /** Empty until {@link #connect}, because the cluster starts after the store is opened. */
+    private volatile Optional<CommitLoop> loop = Optional.empty();
 
     WorkerStore(
             StoreConnections connections,
@@ -69,8 +76,7 @@ public final class WorkerStore {
         this.table = table;
         this.outbox = outbox;
         this.status = status;
-        this.loop = new CommitLoop(
-                table, settings.acknowledge(), status, failures, InstantSource.system(), System::nanoTime);
+        this.failures = failures;
         this.instances = new InstanceTable(new WorkerSchema(connections.heartbeats(), settings.initializeSchema()));
         this.reader = new StoreReader(connections.lookups());
         this.keys = new KeyLookups(connections.keys(), status::outage);
@@ -105,7 +111,7 @@ public final class WorkerStore {
         }
         WorkerTable table =
                 new WorkerTable(new WorkerSchema(connections.saves(), settings.initializeSchema()), cluster);
-        CommitStatus status = new CommitStatus(failures.meters());
+        CommitStatus status = new CommitStatus(failures.meters(), settings.acknowledge(), System::nanoTime);
         failures.meters()
                 .gauge(
                         "dispatch.store.durable",
@@ -135,11 +141,26 @@ public final class WorkerStore {
         return reader;
     }
 
-    /** Lets calls reach this store; to be called before {@link #start}. */
-    public void connect(HazelcastInstance member, Instances cluster, Acknowledgments acknowledgments, HeapBudget heap) {
-        loop.connect(cluster, acknowledgments, heap);
-        member.getUserContext().put(Committer.KEY, loop);
-        PeerMessage.receive(member, RelayNotifier.WakeUp.class, call -> loop.requestRelay(call.workers()));
+    /** Creates the loop, and lets calls reach it; to be called before {@link #start}. */
+    public void connect(
+            HazelcastInstance member,
+            Instances cluster,
+            Acknowledgments acknowledgments,
+            HeapBudget heap,
+            CrashCheck crashes) {
+        InstantSource clock = InstantSource.system();
+        // Each type of store has an outbox, because saves write the follow-ups of turns there
+        OutboxRelay relay = new OutboxRelay(
+                new OutboxTable(connections.saves()), KeyTable.readerForRelay(connections.saves()), relayed, clock);
+        CommitContext context = new CommitContext(cluster, acknowledgments, heap, crashes, this::wakeOwners);
+        CommitLoop created = new CommitLoop(table, relay, context, status, failures, clock, System::nanoTime);
+        loop = Optional.of(created);
+        member.getUserContext().put(Committer.KEY, created);
+        PeerMessage.receive(member, RelayNotifier.WakeUp.class, call -> created.requestRelay(call.workers()));
+    }
+
+    private void wakeOwners(Set<WorkerId> workers) {
+        rosters.values().stream().findAny().ifPresent(any -> new RelayNotifier(any).wake(workers));
     }
 
     /** For an isolated test, which must not fence others that have the same kinds in this store. */
@@ -149,12 +170,18 @@ public final class WorkerStore {
 
     WorkerStore opened() {
         try {
-            loop.open();
-            return this;
+            table.open();
+        } catch (StoreException e) {
+            if (e.isPermanent()) {
+                close();
+                throw new StartRefusedException(String.valueOf(e.getMessage()));
+            }
+            status.failed(String.valueOf(e.getMessage())); // the loop tries again
         } catch (RuntimeException e) {
             close();
             throw e;
         }
+        return this;
     }
 
     /** The states of up to 20 living workers of a kind; none if the database does not answer. Must be called before {@link #start}. */
@@ -177,22 +204,13 @@ public final class WorkerStore {
     /** Begins to load and save workers, and to apply the rows of the outbox. */
     public void start() {
         table.setKinds(keepEnded);
-        // Each type of store has an outbox, because saves write the follow-ups of turns there
-        loop.setRelay(new OutboxRelay(
-                new OutboxTable(connections.saves()),
-                KeyTable.readerForRelay(connections.saves()),
-                relayed,
-                InstantSource.system()));
-        rosters.values().stream()
-                .findAny()
-                .map(RelayNotifier::new)
-                .ifPresent(owners -> loop.setFollowUpListener(owners::wake));
-        loop.serve(rosters);
-        loop.start();
+        commitLoop().serve(rosters);
+        commitLoop().start();
     }
 
+    /** Exists after {@link #connect}. */
     public CommitLoop commitLoop() {
-        return loop;
+        return loop.orElseThrow();
     }
 
     /** Null unless the store is the database of the application. */
@@ -216,12 +234,12 @@ public final class WorkerStore {
 
     /** See {@link CommitLoop#awaitLoaded}. */
     public void awaitLoaded() {
-        loop.awaitLoaded();
+        commitLoop().awaitLoaded();
     }
 
     /** Saves all changes of an {@linkplain #isolate isolated} test, and leaves the tables to other tests. */
     public void pause() {
-        loop.setPaused(true);
+        commitLoop().setPaused(true);
         var unused = awaitSaved();
     }
 
@@ -229,16 +247,17 @@ public final class WorkerStore {
     public void resume() {
         if (awaitSaved()) {
             rosters.values().forEach(kind -> kind.unloadLocal().join());
-            loop.awaitLoaded();
+            commitLoop().awaitLoaded();
         }
-        loop.setPaused(false);
+        commitLoop().setPaused(false);
     }
 
     /** Returns false if the store fails, which the loop logs, or is too slow. */
     private boolean awaitSaved() {
         long start = System.nanoTime();
         do {
-            loop.awaitLoaded(); // waits for a whole review, so the relay has ended, and queued changes are saved
+            commitLoop()
+                    .awaitLoaded(); // waits for a whole review, so the relay has ended, and queued changes are saved
             if (rosters.values().stream().mapToLong(WorkerStore::queueUnsaved).sum() == 0) {
                 return true;
             }
@@ -260,14 +279,19 @@ public final class WorkerStore {
 
     /** Saves all unsaved changes. Turns must have ended. */
     public void stop() {
-        loop.stop(() -> false); // others may be stopping, too
+        loop.ifPresent(connected -> connected.stop(() -> false)); // others may be stopping, too
+    }
+
+    /** Ends the loop without a last save. */
+    public void abort() {
+        loop.ifPresent(CommitLoop::abort);
     }
 
     /** Disconnects, and ends the threads of the store without a last save. */
     public void close() {
         reader.close();
         keys.close();
-        loop.abort();
+        abort();
         connections.close();
     }
 }

@@ -2,29 +2,22 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.timeout;
-import static org.mockito.Mockito.verify;
-import static org.mockito.Mockito.when;
 
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.Partition;
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.store.ItemApplication.Item;
-import dev.dispatch.engine.store.save.CommitLoop;
-import dev.dispatch.engine.store.save.Relay;
+import dev.dispatch.engine.store.outbox.RelayNotifier.WakeUp;
+import dev.dispatch.grid.member.PeerMessage;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +26,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The way from a commit to the relays of two instances. */
+/** The way from a commit to the owners of its workers. */
 @Slow
 class WakeUpCallTests {
 
@@ -49,10 +42,10 @@ class WakeUpCallTests {
             @SuppressWarnings("unchecked")
             Workers<Item> items = caller.getBean(Workers.class);
             TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(pool));
-            List<Relay> relays = List.of(replaceRelay(caller), replaceRelay(other));
+            List<AtomicBoolean> passes = List.of(listenAt(caller), listenAt(other));
 
             transaction.executeWithoutResult(status -> names("Fan-out", 1_000).forEach(items.onCommit()::run));
-            relays.forEach(relay -> verify(relay, timeout(30_000)).requestPass());
+            passes.forEach(isRequested -> await().untilTrue(isRequested));
             transaction.executeWithoutResult(status -> names("Item", 50).forEach(items.onCommit()::run));
 
             await().untilAsserted(() -> assertThat(named).hasSameElementsAs(names("Item", 50)));
@@ -72,7 +65,8 @@ class WakeUpCallTests {
                         "--dispatch.cluster.members=127.0.0.1:" + port + ",127.0.0.1:" + otherPort);
     }
 
-    private Relay replaceRelay(ConfigurableApplicationContext instance) {
+    /** Receives the wake-up calls of an instance. The result tells whether one has asked for a pass. */
+    private AtomicBoolean listenAt(ConfigurableApplicationContext instance) {
         int memberPort = instance.getEnvironment().getRequiredProperty("dispatch.cluster.port", Integer.class);
         HazelcastInstance member = Hazelcast.getAllHazelcastInstances().stream()
                 .filter(each -> each.getCluster().getLocalMember().getAddress().getPort() == memberPort)
@@ -84,12 +78,11 @@ class WakeUpCallTests {
                                 .distinct()
                                 .count()
                         == 2);
-        Relay relay = mock();
-        when(relay.applyWorkers(any(), any(), any())).then(call -> {
-            call.<Set<WorkerId>>getArgument(0).forEach(worker -> named.add(worker.name()));
-            return 1_000L;
+        AtomicBoolean isPassRequested = new AtomicBoolean();
+        PeerMessage.receive(member, WakeUp.class, call -> {
+            isPassRequested.compareAndSet(false, call.workers().isEmpty());
+            call.workers().forEach(worker -> named.add(worker.name()));
         });
-        ((CommitLoop) Objects.requireNonNull(Committer.of(member))).setRelay(relay);
-        return relay;
+        return isPassRequested;
     }
 }

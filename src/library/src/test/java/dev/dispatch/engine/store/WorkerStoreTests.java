@@ -27,8 +27,11 @@ import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
+import dev.dispatch.engine.store.save.CommitContext;
 import dev.dispatch.engine.store.save.CommitLoop;
 import dev.dispatch.engine.store.save.CommitStatus;
+import dev.dispatch.engine.store.save.CrashCheck;
+import dev.dispatch.engine.store.save.Relay;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
@@ -89,7 +92,6 @@ class WorkerStoreTests {
     private static final long LONG_AGO = 1_000;
 
     private final Map<RosterId, Roster> cluster = new ConcurrentHashMap<>();
-    private final CommitStatus status = new CommitStatus(Meters.NONE);
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
     /** Each is one statement, or one transaction. */
@@ -105,6 +107,7 @@ class WorkerStoreTests {
     /** The clock of {@link #loop}, whose steps the tests take themselves. */
     private final AtomicLong nanos = new AtomicLong(System.nanoTime());
 
+    private final CommitStatus status = new CommitStatus(Meters.NONE, Acknowledge.PREFER_STORED, nanos::get);
     private final CommitLoop loop;
     private volatile Runnable onCommit = () -> {};
     private volatile CompletableFuture<Boolean> isConnected = completedFuture(true);
@@ -166,15 +169,27 @@ class WorkerStoreTests {
     private void start() {
         HazelcastInstance member = mock();
         when(member.getUserContext()).thenReturn(new ConcurrentHashMap<>());
-        store.connect(member, instances(), new Acknowledgments(HERE, (caller, all) -> {}), FakeCluster.unlimitedHeap());
+        store.connect(
+                member,
+                instances(),
+                new Acknowledgments(HERE, (caller, all) -> {}),
+                FakeCluster.unlimitedHeap(),
+                CrashCheck.NONE);
         kinds().forEach((kind, rosters) -> store.serve(kind, rosters, mock(OutboxRelay.Kind.class), Duration.ZERO));
         store.start();
     }
 
     private CommitLoop loop(LongSupplier nanoTime) {
-        CommitLoop created = new CommitLoop(
-                table, Acknowledge.PREFER_STORED, status, failures::add, InstantSource.system(), nanoTime);
-        created.connect(instances(), new Acknowledgments(HERE, (caller, all) -> {}), FakeCluster.unlimitedHeap());
+        Relay idle = mock(Relay.class, withSettings().stubOnly());
+        when(idle.untilPass()).thenReturn(1_000L);
+        CommitContext context = new CommitContext(
+                instances(),
+                new Acknowledgments(HERE, (caller, all) -> {}),
+                FakeCluster.unlimitedHeap(),
+                CrashCheck.NONE,
+                targets -> {});
+        CommitLoop created =
+                new CommitLoop(table, idle, context, status, failures::add, InstantSource.system(), nanoTime);
         created.serve(kinds());
         created.open();
         return created;

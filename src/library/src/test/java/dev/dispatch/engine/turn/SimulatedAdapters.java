@@ -90,9 +90,6 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
 
     private Gate gate() {
         Gate gate = new Gate(1, () -> instance.member.view.dataMembers().size(), () -> Instance.State.ACTIVE);
-        if (world.scenario.hasStore()) {
-            gate.setPermitSource(instance.store());
-        }
         gate.setFreezeCheck(instance::isSuspended);
         gate.closeDuring(instance.merges);
         return gate;

@@ -102,7 +102,6 @@ final class SimulatedInstance {
         kind = world.workers.kind(this);
         member = new SimulatedMember(world, this);
         merges = new SimulatedMerges(world, this);
-        store = world.scenario.hasStore() ? new SimulatedStore(world, this) : null;
         SimulatedAdapters adapters = new SimulatedAdapters(world, this);
         hazelcast = adapters.hazelcast();
         client = adapters.client();
@@ -116,6 +115,10 @@ final class SimulatedInstance {
                         acknowledgments,
                         forwarder(),
                         List.of()));
+        store = world.scenario.hasStore() ? new SimulatedStore(world, this) : null;
+        if (store != null) {
+            client.instances().gate().setPermitSource(store);
+        }
         calls = store == null ? client : new DurableCallClient(kind.name(), client, acknowledgments);
         watch = new ClusterMonitor(client, clock, TaskUtils.LOG_AND_PROPAGATE_ERROR_HANDLER);
         watching = new SimulatedThread(time, this::after, () -> Math.max(POLL_MILLIS, watch.step()));

@@ -13,8 +13,10 @@ import dev.dispatch.engine.store.membership.Heartbeat;
 import dev.dispatch.engine.store.membership.LocalMember;
 import dev.dispatch.engine.store.membership.MemberListPermits;
 import dev.dispatch.engine.store.membership.MemberListUpdater;
+import dev.dispatch.engine.store.save.CommitContext;
 import dev.dispatch.engine.store.save.CommitLoop;
 import dev.dispatch.engine.store.save.CommitStatus;
+import dev.dispatch.engine.store.save.CrashCheck;
 import dev.dispatch.engine.store.save.FencedTable;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Meters;
@@ -109,10 +111,20 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
                 time, instance::spawn, new MemberListUpdater(heartbeat, gate, this, 1, time::nanos)::step);
         gating = new SimulatedThread(time, instance::after, gate::step);
 
+        CrashCheck crashes = new CrashCheck(
+                () -> heartbeat.hasSeenCrash() && world.bug != PlantedBug.LOAD_FORGETS_CRASHES,
+                heartbeat::wasLastLossAStop);
         loop = new CommitLoop(
                 table,
-                world.scenario.mode().properties.store().acknowledge(),
-                new CommitStatus(Meters.NONE),
+                table.relay(Map.of(SimulatedWorkers.KIND, instance.kindClient), instance.clock),
+                new CommitContext(
+                        instance.client.instances(),
+                        instance.acknowledgments,
+                        world.heaps.budget(instance, PlantedBug.LOAD_IGNORES_HEAP),
+                        crashes,
+                        targets -> {}),
+                new CommitStatus(
+                        Meters.NONE, world.scenario.mode().properties.store().acknowledge(), time::nanos),
                 world::handle,
                 instance.clock,
                 time::nanos);
@@ -121,16 +133,7 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
 
     void start(ClusterMonitor watch) {
         heartbeat.listenAt(address(instance));
-        loop.connect(
-                instance.client.instances(),
-                instance.acknowledgments,
-                world.heaps.budget(instance, PlantedBug.LOAD_IGNORES_HEAP));
-        loop.setCrashCheck(
-                () -> heartbeat.hasSeenCrash() && world.bug != PlantedBug.LOAD_FORGETS_CRASHES,
-                heartbeat::wasLastLossAStop);
         loop.simulate(committing::wake);
-
-        loop.setRelay(table.relay(Map.of(SimulatedWorkers.KIND, instance.kindClient), instance.clock));
         loop.serve(Map.of(SimulatedWorkers.KIND, instance.client.rosters()));
         watch.subscribe(loop::requestReview);
         gate.subscribe(() -> world.log("%s has %s", instance, gate.permit()));

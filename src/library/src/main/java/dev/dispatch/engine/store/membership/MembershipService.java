@@ -5,6 +5,7 @@ import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.store.HeartbeatTimes;
 import dev.dispatch.engine.store.InstanceTable;
 import dev.dispatch.engine.store.membership.HazelcastMember.Pong;
+import dev.dispatch.engine.store.save.CrashCheck;
 import dev.dispatch.grid.cluster.PermitSource;
 import dev.dispatch.grid.cluster.TaskFailures;
 import dev.dispatch.grid.member.MemberConfig;
@@ -75,14 +76,8 @@ public final class MembershipService implements MemberConfigCustomizer {
         return directory;
     }
 
-    /** See {@link Heartbeat#hasSeenCrash}. */
-    public boolean hasSeenCrash() {
-        return heartbeat.hasSeenCrash();
-    }
-
-    /** See {@link Heartbeat#wasLastLossAStop}. */
-    public boolean wasLastLossAStop() {
-        return heartbeat.wasLastLossAStop();
+    public CrashCheck crashCheck() {
+        return new CrashCheck(heartbeat::hasSeenCrash, heartbeat::wasLastLossAStop);
     }
 
     /** Records in the store that this instance has begun a graceful stop. Does not wait. */

@@ -1,27 +1,21 @@
 package dev.dispatch.engine.store.save;
 
-import dev.dispatch.engine.cluster.HeapBudget;
-import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.LoadCause;
 import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.SaveLog.Summary;
 import dev.dispatch.engine.model.WorkerId;
-import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.store.save.RosterRequests.Answers;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.grid.store.StoreLoop;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -29,8 +23,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +51,8 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     /** How many workers of wake-up calls can wait for the next step. A pass finds the rows of further workers. */
     private static final int MAX_NAMED = 500;
 
-    final OutageDetector outages;
+    private final CommitContext context;
+    private final Relay relay;
     private final Housekeeping housekeeping;
     private final TurnSaveRate turnSaves;
     private final IntervalTimer nextReview;
@@ -75,76 +68,35 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     private final BlockingQueue<WorkerId> named = new ArrayBlockingQueue<>(MAX_NAMED);
     private final AtomicBoolean isReviewRequested = new AtomicBoolean();
 
-    private volatile @Nullable Instances instances;
-    private volatile @Nullable Acknowledgments acknowledgments;
-    private volatile @Nullable HeapBudget heap;
-    private volatile BooleanSupplier crashCheck = () -> false;
-    private volatile BooleanSupplier stopCheck = () -> false;
-    private volatile @Nullable Relay relay;
     private volatile boolean isPaused;
-    private volatile Consumer<Set<WorkerId>> followUpListener = targets -> {};
 
     /** All rosters that this instance owned at this {@code nanoTime} are loaded. */
     private volatile long loadedAsOf;
 
     public CommitLoop(
             FencedTable table,
-            Acknowledge acknowledge,
+            Relay relay,
+            CommitContext context,
             CommitStatus status,
             ErrorHandler failures,
             InstantSource clock,
             LongSupplier nanoTime) {
         super(table, status, failures, clock, nanoTime);
-        outages = new OutageDetector(acknowledge, nanoTime);
-        status.setOutageDetector(outages);
-        table.reportWaitsTo(outages);
+        this.relay = relay;
+        this.context = context;
+        table.reportWaitsTo(status.outages);
         housekeeping = new Housekeeping(table, clock, nanoTime);
         turnSaves = new TurnSaveRate(status, nanoTime);
         nextReview = new IntervalTimer(nanoTime);
-        requests = new RosterRequests(rosters, () -> instances().gate().permit(), failures, nanoTime);
+        requests = new RosterRequests(rosters, context::permit, failures, nanoTime);
         owned = new OwnedRosters(rosters, requests, status, nanoTime);
         comparison = new MarkComparison(table, requests, nextReview, nanoTime);
         repair = new LostRowRepair(maintenance, requests, comparison);
-        commit = new GroupCommit(this, table, requests);
+        commit = new GroupCommit(this, context, table, requests);
         saves = new SaveQueue(rosters, table, requests, commit, comparison);
-        loader = new RosterLoader(this, table, requests, saves);
+        loader = new RosterLoader(this, context, table, requests, saves);
         shutdownSave = new ShutdownSave(this, requests, owned, repair, comparison, saves);
         loadedAsOf = nanoTime.getAsLong();
-    }
-
-    /** Connects the loop to the cluster, which starts after the store is opened. Must be called before the first step. */
-    public void connect(Instances instances, Acknowledgments acknowledgments, HeapBudget heap) {
-        this.instances = instances;
-        this.acknowledgments = acknowledgments;
-        this.heap = heap;
-    }
-
-    /** Sets what tells how instances have ended; see {@link WorkerRoster#finishLoad}. */
-    public void setCrashCheck(BooleanSupplier hasSeenCrash, BooleanSupplier wasLastLossAStop) {
-        crashCheck = hasSeenCrash;
-        stopCheck = wasLastLossAStop;
-    }
-
-    /** {@code wereInMemory} says whether the missing rosters have vanished while this instance was running. */
-    LoadCause loadCause(boolean wereInMemory) {
-        if (!wereInMemory && !crashCheck.getAsBoolean()) {
-            return LoadCause.START;
-        }
-        return stopCheck.getAsBoolean() ? LoadCause.KILL_DURING_STOP : LoadCause.CRASH;
-    }
-
-    HeapBudget heap() {
-        return Objects.requireNonNull(heap);
-    }
-
-    /** Sets what applies the rows of the outbox. */
-    public void setRelay(Relay relay) {
-        this.relay = relay;
-    }
-
-    /** Sets what wakes the owners of workers for which a save has written rows to the outbox. The listener must not block. */
-    public void setFollowUpListener(Consumer<Set<WorkerId>> listener) {
-        followUpListener = listener;
     }
 
     /** A paused loop leaves the tables to others: it applies, deletes and restores no rows. It still saves calls. */
@@ -153,38 +105,21 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         requestReview();
     }
 
-    void announceFollowUps(Set<WorkerId> targets) {
-        if (!targets.isEmpty()) {
-            followUpListener.accept(targets);
-        }
-    }
-
     /** Requests a review with a pass over the outbox, such as because rosters may have moved. Any thread may call it. */
     public void requestReview() {
-        requestPass();
+        relay.requestPass();
         isReviewRequested.set(true);
         wakeUp();
     }
 
-    private void requestPass() {
-        Relay outbox = relay;
-        if (outbox != null) {
-            outbox.requestPass();
-        }
-    }
-
     @Override
     public Instances instances() {
-        return Objects.requireNonNull(instances);
-    }
-
-    Acknowledgments acknowledgments() {
-        return Objects.requireNonNull(acknowledgments);
+        return context.instances();
     }
 
     @Override
     public @Nullable String outage() {
-        return outages.outage();
+        return status.outage();
     }
 
     @Override
@@ -223,7 +158,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
                 && !rosters.own().isEmpty()
                 && !isStopping()
                 && heapShortage() == null
-                && !instances().gate().permit().isDenied()
+                && !context.permit().isDenied()
                 && status.isProgressing(nanoTime.getAsLong())
                 && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
@@ -233,7 +168,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     @Override
     public long step(boolean isLast) {
         requests.beginStep();
-        outages.watchThisThread();
+        status.outages.watchThisThread();
         return super.step(isLast);
     }
 
@@ -256,9 +191,9 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         }
         if (maintenance.isRequested()) {
             comparison.requestWithin(0); // a save that has failed may have committed all the same
-            requestPass(); // the failure may have dropped the workers of wake-up calls
+            relay.requestPass(); // the failure may have dropped the workers of wake-up calls
         }
-        Permit permit = instances().gate().permit();
+        Permit permit = context.permit();
         if (!permit.isGranted()) {
             return standBy(isLast && permit.isDenied());
         }
@@ -338,21 +273,20 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     }
 
     private void relayIfDue(boolean isReview, Permit permit) {
-        Relay outbox = relay;
-        if (outbox == null || isPaused) {
+        if (isPaused) {
             return;
         }
-        if (isReview && outbox.untilPass() == 0) {
-            nextReview.shortenTo(outbox.continuePass(storedMarks(rosters.own(), permit), requests));
+        if (isReview && relay.untilPass() == 0) {
+            nextReview.shortenTo(relay.continuePass(storedMarks(rosters.own(), permit), requests));
         }
         Set<WorkerId> workers = new HashSet<>();
         if (named.drainTo(workers) > 0) {
             Set<RosterId> ids = workers.stream().map(WorkerId::roster).collect(Collectors.toSet());
             ids.retainAll(rosters.own());
-            nextReview.shortenTo(outbox.applyWorkers(workers, storedMarks(ids, permit), requests));
+            nextReview.shortenTo(relay.applyWorkers(workers, storedMarks(ids, permit), requests));
         }
         if (isReview || !workers.isEmpty()) {
-            nextReview.shortenTo(outbox.untilPass());
+            nextReview.shortenTo(relay.untilPass());
         }
     }
 

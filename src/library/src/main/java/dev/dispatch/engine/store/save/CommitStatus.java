@@ -2,10 +2,11 @@ package dev.dispatch.engine.store.save;
 
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.grid.cluster.Meters;
+import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.grid.store.StoreStatus;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,18 +15,20 @@ import org.slf4j.LoggerFactory;
 public final class CommitStatus extends StoreStatus {
     private static final Logger log = LoggerFactory.getLogger(StoreStatus.class);
 
-    private volatile @Nullable OutageDetector outages;
+    /** Is told of each success and failure, and decides which failures are worth a warning. */
+    final OutageDetector outages;
+
     private volatile @Nullable String heapShortage;
     private volatile boolean thinsOutTurns;
 
-    public CommitStatus(Meters meters) {
+    public CommitStatus(Meters meters, Acknowledge acknowledge, LongSupplier nanoTime) {
         super(meters);
+        outages = new OutageDetector(acknowledge, nanoTime);
     }
 
     /** Says why the store of an application is away, and what that means for calls; null while it answers. */
     public @Nullable String outage() {
-        OutageDetector detector = outages;
-        return detector == null ? null : detector.outage();
+        return outages.outage();
     }
 
     /** Says that rosters of this instance wait in the store until the heaps have room; null if none does. */
@@ -49,11 +52,6 @@ public final class CommitStatus extends StoreStatus {
         thinsOutTurns = thinsOut;
     }
 
-    /** The detector is told of each success and failure, and decides which failures are worth a warning. */
-    void setOutageDetector(OutageDetector detector) {
-        outages = detector;
-    }
-
     void report(Map<?, SaveLog.Summary> rosters, long now) {
         Map<Object, Backlog> behind = new HashMap<>();
         rosters.forEach((roster, log) -> {
@@ -69,12 +67,12 @@ public final class CommitStatus extends StoreStatus {
 
     @Override
     public void succeeded() {
-        Objects.requireNonNull(outages).succeeded();
+        outages.succeeded();
         super.succeeded();
     }
 
     @Override
     protected void logFailure(String reason) {
-        Objects.requireNonNull(outages).failed(reason);
+        outages.failed(reason);
     }
 }

@@ -30,7 +30,8 @@ final class GroupCommit {
 
     private static final Logger log = LoggerFactory.getLogger(GroupCommit.class);
 
-    private final CommitLoop loop;
+    private final StoreLoop<CommitStatus> loop;
+    private final CommitContext context;
     private final FencedTable table;
     private final RosterRequests requests;
     private final SaveBacklog backlog = new SaveBacklog();
@@ -41,8 +42,9 @@ final class GroupCommit {
 
     private boolean hasFailed;
 
-    GroupCommit(CommitLoop loop, FencedTable table, RosterRequests requests) {
+    GroupCommit(StoreLoop<CommitStatus> loop, CommitContext context, FencedTable table, RosterRequests requests) {
         this.loop = loop;
+        this.context = context;
         this.table = table;
         this.requests = requests;
     }
@@ -57,7 +59,7 @@ final class GroupCommit {
         Map<RosterId, RosterCheckpoint> checkpoints = backlog.next(ids, some -> takeCheckpoints(some, Map.of()));
         while (!checkpoints.isEmpty()) {
             // If an instance was lost meanwhile, Hazelcast may have returned checkpoints that no backup has
-            Permit present = loop.instances().gate().permit();
+            Permit present = context.permit();
             if (!present.isGrantedSince(permit.since())) {
                 return false;
             }
@@ -65,12 +67,12 @@ final class GroupCommit {
             FencedTable.Outcome outcome = table.commit(present.epoch(), checkpoints, loop.clock.millis());
             hasFailed = false;
             if (outcome instanceof FencedTable.Committed) {
-                loop.outages.committed();
+                loop.status.outages.committed();
                 BatchScope.run(() -> committed(checkpoints, present.epoch(), start));
                 return true;
             }
             if (!(outcome instanceof FencedTable.Rejected rejected)) {
-                loop.instances().gate().refresh(); // on PostgreSQL, a stale mark can hide a stale epoch
+                context.instances().gate().refresh(); // on PostgreSQL, a stale mark can hide a stale epoch
                 return false;
             }
             rejected.rows()
@@ -124,8 +126,10 @@ final class GroupCommit {
                     .followUps()
                     .forEach(followUp -> followUpTargets.add(followUp.row().workerId()));
         });
-        loop.acknowledgments().send(acknowledgments);
-        loop.announceFollowUps(followUpTargets);
+        context.acknowledgments().send(acknowledgments);
+        if (!followUpTargets.isEmpty()) {
+            context.followUpListener().accept(followUpTargets);
+        }
         loop.recordProgress();
         loop.delay.afterSave(start, acknowledgments.size());
     }

@@ -6,6 +6,7 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.store.StoreLoop;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,8 @@ final class RosterLoader {
 
     private static final Logger log = LoggerFactory.getLogger(RosterLoader.class);
 
-    private final CommitLoop loop;
+    private final StoreLoop<CommitStatus> loop;
+    private final CommitContext context;
     private final FencedTable table;
     private final RosterRequests requests;
     private final SaveQueue saves;
@@ -34,8 +36,14 @@ final class RosterLoader {
     /** Whether this instance has had all its rosters. One that is missing after that was lost in a crash. */
     private boolean wasComplete;
 
-    RosterLoader(CommitLoop loop, FencedTable table, RosterRequests requests, SaveQueue saves) {
+    RosterLoader(
+            StoreLoop<CommitStatus> loop,
+            CommitContext context,
+            FencedTable table,
+            RosterRequests requests,
+            SaveQueue saves) {
         this.loop = loop;
+        this.context = context;
         this.table = table;
         this.requests = requests;
         this.saves = saves;
@@ -45,7 +53,7 @@ final class RosterLoader {
     /** Loads the missing rosters that fit into the heaps. */
     void load(Set<RosterId> missing, Permit permit) {
         if (!missing.isEmpty()) {
-            loop.heap().measure().ifPresent(usage -> {
+            context.heap().measure().ifPresent(usage -> {
                 LoadPlanner.Plan plan = planner.plan(missing, usage);
                 if (plan.rosters().isEmpty()) {
                     loop.status.setHeapShortage(
@@ -94,21 +102,22 @@ final class RosterLoader {
     }
 
     private long sizeInStore(RosterId id) {
-        saves.flush(loop.instances().gate().permit()); // calls wait for one roster at most
+        saves.flush(context.permit()); // calls wait for one roster at most
         return table.heapBytes(id);
     }
 
     /** Each process counts from its own random number, so two loads do not get the same id. */
     private long nextLoadId() {
-        return loop.instances().process().getLeastSignificantBits() + ++loads;
+        return context.instances().process().getLeastSignificantBits() + ++loads;
     }
 
     private void install(Map<RosterId, WorkerRoster> filled, Permit permit) {
-        if (loop.isStopping() || !loop.instances().gate().permit().isGrantedSince(permit.since())) {
+        if (loop.isStopping() || !context.permit().isGrantedSince(permit.since())) {
             throw new CancellationException();
         }
         loop.recordProgress();
-        filled.values().forEach(roster -> roster.finishLoad(loop.loadCause(wasComplete), loop.clock.millis()));
+        filled.values()
+                .forEach(roster -> roster.finishLoad(context.crashes().loadCause(wasComplete), loop.clock.millis()));
         filled.forEach(loop.lostRows::loaded);
         // A kind may have left the cluster meanwhile
         List<RosterId> served = filled.keySet().stream()

@@ -4,6 +4,7 @@ import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.model.SaveLog.Summary;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.store.StoreLoop;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -18,7 +19,7 @@ import java.util.TreeSet;
  */
 final class ShutdownSave {
 
-    private final CommitLoop loop;
+    private final StoreLoop<?> loop;
     private final RosterRequests requests;
     private final OwnedRosters owned;
     private final LostRowRepair repair;
@@ -35,7 +36,7 @@ final class ShutdownSave {
     private boolean hasBegun;
 
     ShutdownSave(
-            CommitLoop loop,
+            StoreLoop<?> loop,
             RosterRequests requests,
             OwnedRosters owned,
             LostRowRepair repair,

@@ -4,6 +4,7 @@ import static dev.dispatch.engine.cluster.FakeCluster.ROSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.clearInvocations;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
@@ -39,10 +40,18 @@ class CommitLoopTests {
 
     private final FakeCluster cluster = new FakeCluster();
     private final SimulatedRows rows = new SimulatedRows();
-    private final CommitStatus status = new CommitStatus(Meters.NONE);
+    private final CommitStatus status =
+            new CommitStatus(Meters.NONE, DispatchProperties.Acknowledge.PREFER_STORED, cluster::nanos);
+    private final Relay relay = mock();
     private final CommitLoop loop = new CommitLoop(
             table(),
-            DispatchProperties.Acknowledge.PREFER_STORED,
+            relay,
+            new CommitContext(
+                    cluster.instances,
+                    cluster.acknowledgments,
+                    FakeCluster.unlimitedHeap(),
+                    CrashCheck.NONE,
+                    targets -> {}),
             status,
             ReflectionUtils::rethrowRuntimeException,
             () -> Instant.ofEpochMilli(cluster.millis),
@@ -53,9 +62,10 @@ class CommitLoopTests {
 
     @BeforeEach
     void load() {
-        loop.connect(cluster.instances, cluster.acknowledgments, FakeCluster.unlimitedHeap());
+        when(relay.untilPass()).thenReturn(1_000L);
         loop.serve(Map.of(ROSTER.kind(), cluster.rosters));
         review();
+        clearInvocations(relay);
     }
 
     @Test
@@ -90,8 +100,7 @@ class CommitLoopTests {
 
     @Test
     void relayDoesNotDependOnALateSummary() {
-        Relay relay = mock();
-        loop.setRelay(relay);
+        makePassDue();
         cluster.delayAnswersTo(SaveCommand.Summarize.class);
 
         review();
@@ -101,9 +110,8 @@ class CommitLoopTests {
 
     @Test
     void workersOfWakeUpCallsShareAPageAndWaitForNoReview() {
-        Relay relay = mock();
         review();
-        loop.setRelay(relay);
+        makePassDue();
         Set<WorkerId> workers = Set.of(new WorkerId(ROSTER, "Ada"), new WorkerId(ROSTER, "Bob"));
 
         workers.forEach(worker -> loop.requestRelay(List.of(worker)));
@@ -117,9 +125,8 @@ class CommitLoopTests {
     @ParameterizedTest
     @ValueSource(ints = {0, 501})
     void wakeUpCallForNoOrTooManyWorkersBeginsAPass(int workers) {
-        Relay relay = mock();
         review();
-        loop.setRelay(relay);
+        makePassDue();
 
         loop.requestRelay(Collections.nCopies(workers, new WorkerId(ROSTER, "Ada")));
         loop.step(false);
@@ -130,10 +137,8 @@ class CommitLoopTests {
 
     @Test
     void earlyReviewKeepsTheTimeOfTheNextPass() {
-        Relay relay = mock();
         when(relay.untilPass()).thenReturn(150L);
         review();
-        loop.setRelay(relay);
 
         loop.requestReview();
 
@@ -143,10 +148,9 @@ class CommitLoopTests {
 
     @Test
     void passFindsTheWorkersOfAFailedRead() {
-        Relay relay = mock();
         when(relay.applyWorkers(any(), any(), any())).thenThrow(new StoreException("No connection", false));
         review();
-        loop.setRelay(relay);
+        makePassDue();
         loop.requestRelay(List.of(new WorkerId(ROSTER, "Ada")));
         loop.step(false);
 
@@ -219,6 +223,10 @@ class CommitLoopTests {
 
         assertThat(loop.step(true)).isEqualTo(StoreLoop.DONE);
         assertThat(rows.workers).containsKey("Ada");
+    }
+
+    private void makePassDue() {
+        when(relay.untilPass()).thenReturn(0L);
     }
 
     private void enlist(String name) {

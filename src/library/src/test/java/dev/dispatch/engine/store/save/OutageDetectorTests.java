@@ -24,8 +24,9 @@ class OutageDetectorTests {
     final LoggedWarnings statusWarnings = new LoggedWarnings(CommitStatus.class);
 
     private long seconds;
-    private final OutageDetector outages =
-            new OutageDetector(DispatchProperties.Acknowledge.PREFER_STORED, () -> TimeUnit.SECONDS.toNanos(seconds));
+    private final CommitStatus status = new CommitStatus(
+            Meters.NONE, DispatchProperties.Acknowledge.PREFER_STORED, () -> TimeUnit.SECONDS.toNanos(seconds));
+    private final OutageDetector outages = status.outages;
 
     @BeforeEach
     void watch() {
@@ -88,8 +89,6 @@ class OutageDetectorTests {
 
     @Test
     void eachOutageHasOneWarning(CapturedOutput output) {
-        CommitStatus status = new CommitStatus(Meters.NONE);
-        status.setOutageDetector(outages);
         for (int outage = 0; outage < 2; outage++) {
             status.succeeded();
             List.of("Connection lost.", "Connection refused.", "Starting up.").forEach(status::failed);

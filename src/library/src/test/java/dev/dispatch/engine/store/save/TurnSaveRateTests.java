@@ -6,6 +6,7 @@ import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,7 +27,7 @@ class TurnSaveRateTests {
     void busyWorkersAreSavedAsOftenAsTheRateAllows(
             int workers, long stateBytes, int savesInAMinute, boolean isThinned) {
         AtomicLong nanos = new AtomicLong();
-        CommitStatus status = new CommitStatus(Meters.NONE);
+        CommitStatus status = new CommitStatus(Meters.NONE, Acknowledge.PREFER_STORED, () -> 0);
         TurnSaveRate rate = new TurnSaveRate(status, nanos::get);
         SaveLog.Summary summary = new SaveLog.Summary(1, Mark.NONE, 0, 0, false, 0, 0, workers, workers * stateBytes);
 
