@@ -204,13 +204,31 @@ class MessageRelayTests {
         assertThat(site.take("Ada")).isEqualTo(numbers(2));
     }
 
+    private static void sendLarge(RelayedRoster site, int count) {
+        byte[] body = "1".repeat(500_000).getBytes(StandardCharsets.UTF_8);
+        site.add(TestMail.waiting("Ada", 0, count).stream()
+                .map(each -> TestMail.send(SITES, each.withBody(body).message()))
+                .toList());
+    }
+
+    @Test
+    void wakeUpCallReadsSmallAndLargeRowsInOrderUpToTheBytesOfAPage() {
+        RelayedRoster site = new RelayedRoster(table, 100);
+        sendLarge(site, 1);
+        site.send(SITES, "Ada", 2);
+        sendLarge(site, 9);
+        site.send(SITES, "Ada", 1);
+
+        site.wake("Ada");
+
+        assertThat(site.take("Ada")).containsExactly(0, 0, 1, 0, 1, 2, 3, 4, 5, 6, 7);
+        assertThat(site.relay.untilPass()).isZero();
+    }
+
     @Test
     void largeMessagesArriveInSmallPages() {
         RelayedRoster site = new RelayedRoster(table, 100);
-        byte[] body = "1".repeat(500_000).getBytes(StandardCharsets.UTF_8);
-        site.add(TestMail.waiting("Ada", 0, 12).stream()
-                .map(each -> TestMail.send(SITES, each.withBody(body).message()))
-                .toList());
+        sendLarge(site, 12);
         site.send(SITES, "Bob", 1);
 
         site.runFor(500);

@@ -3,6 +3,8 @@ package dev.dispatch.engine.store.outbox;
 import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Dialect;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
@@ -25,11 +28,21 @@ final class OutboxIndex {
     /** {@code CASE} keeps the planner from using the kinds to choose a plan. */
     private static final String OF_KINDS = " AND CASE WHEN kind IN (:kinds) THEN 1 ELSE 0 END <> 0";
 
-    private static final String SELECT_ROWS = """
-            SELECT o.id, o.kind, o.roster, o.name, o.operation, o.created_at, o.state, o.next_turn_at, o.schedule, o.trace, \
+    /** What {@link OutboxColumns#read} needs, apart from the state. */
+    private static final String ROW_COLUMNS = """
+            o.id, o.kind, o.roster, o.name, o.operation, o.created_at, o.next_turn_at, o.schedule, o.trace, \
             (SELECT CASE WHEN w.ended_at IS NOT NULL THEN w.enlisted_at END FROM dispatch_workers w \
-            WHERE w.kind = o.kind AND w.roster = o.roster AND w.name = o.name) AS last_gone \
-            FROM dispatch_outbox o WHERE o.id IN (:ids) ORDER BY o.id""";
+            WHERE w.kind = o.kind AND w.roster = o.roster AND w.name = o.name) AS last_gone""";
+
+    private static final String SELECT_ROWS =
+            "SELECT " + ROW_COLUMNS + ", o.state FROM dispatch_outbox o WHERE o.id IN (:ids) ORDER BY o.id";
+
+    /** Rows up to this size can be read before they are chosen, because they cannot exceed the bytes of a page. */
+    private static final int SMALL_BYTES = PageBuilder.MAX_BYTES / (OutboxRelay.PAGE + 1);
+
+    private static final String SELECT_NAMED = """
+            SELECT %s, octet_length(o.state) AS bytes, CASE WHEN octet_length(o.state) <= %s THEN o.state END AS state \
+            FROM dispatch_outbox o WHERE o.name IN (:names) ORDER BY o.name, o.kind, o.id""".formatted(ROW_COLUMNS, SMALL_BYTES);
 
     private static final String SUMMARIZE = """
             SELECT count(*), max(CASE WHEN operation <> 'SEND' THEN id END), max(CASE WHEN operation = 'TERMINATE' THEN id END) \
@@ -49,8 +62,13 @@ final class OutboxIndex {
         }
     }
 
-    /** A row without its large columns. */
-    record Entry(long id, WorkerId worker, String operation, long bytes) {
+    /** A row without its large columns. {@code row} is the whole row if the same query has read it; else null. */
+    record Entry(
+            long id,
+            WorkerId worker,
+            String operation,
+            long bytes,
+            @Nullable PendingRow row) {
 
         static Map<WorkerId, List<Entry>> byWorker(List<Entry> entries) {
             return entries.stream()
@@ -86,12 +104,18 @@ final class OutboxIndex {
                 .toList();
     }
 
-    /** The entries with the names of these workers. The query does not filter by kind, so the limit also bounds how many entries it scans. */
+    /**
+     * The entries with the names of these workers, and their rows if those are small. The query does not filter by
+     * kind, so the limit also bounds how many entries it scans.
+     */
     List<Entry> entries(Set<WorkerId> workers, int limit) {
-        return select(
-                "name IN (:names)",
-                Map.of("names", workers.stream().map(WorkerId::name).toList()),
-                limit);
+        return jdbc.sql(SELECT_NAMED + dialect.limit(limit))
+                .param("names", workers.stream().map(WorkerId::name).toList())
+                .query((row, index) -> {
+                    long bytes = row.getLong("bytes");
+                    return entry(row, bytes, bytes <= SMALL_BYTES ? OutboxColumns.read(row) : null);
+                })
+                .list();
     }
 
     private String afterPosition() {
@@ -101,12 +125,13 @@ final class OutboxIndex {
     private List<Entry> select(String condition, Map<String, ?> parameters, int limit) {
         return jdbc.sql(SELECT_ENTRIES.formatted(condition, dialect.limit(limit)))
                 .params(parameters)
-                .query((row, index) -> new Entry(
-                        row.getLong(1),
-                        new WorkerId(new RosterId(row.getString(2), row.getInt(3)), row.getString(4)),
-                        row.getString(5),
-                        row.getLong(6)))
+                .query((row, index) -> entry(row, row.getLong(6), null))
                 .list();
+    }
+
+    private static Entry entry(ResultSet row, long bytes, @Nullable PendingRow whole) throws SQLException {
+        WorkerId worker = new WorkerId(new RosterId(row.getString(2), row.getInt(3)), row.getString(4));
+        return new Entry(row.getLong(1), worker, row.getString(5), bytes, whole);
     }
 
     /** Reads whole rows, in the order of their ids. */

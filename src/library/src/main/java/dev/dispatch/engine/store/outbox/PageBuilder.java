@@ -6,12 +6,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /** Chooses the rows of one {@link OutboxPage} from entries of the index, and then reads them. Not thread-safe. */
 final class PageBuilder {
 
     /** A page ends with the row that exceeds this size. */
-    private static final int MAX_BYTES = 4 << 20;
+    static final int MAX_BYTES = 4 << 20;
 
     final OutboxIndex index;
     private final LastRowsCache lastRows;
@@ -19,6 +20,9 @@ final class PageBuilder {
 
     /** The ids of the page, each with the last rows of its worker. */
     private final Map<Long, LastRows> chosen = new HashMap<>();
+
+    /** The chosen rows that have been read, by id. */
+    private final Map<Long, PendingRow> read = new TreeMap<>();
 
     private long bytes;
 
@@ -44,8 +48,12 @@ final class PageBuilder {
                 .map(entry -> LastRows.of(entry.id(), entry.operation()))
                 .reduce(beyond, LastRows::merge);
         for (int next = 0; next < Math.min(quota, entries.size()) && hasRoom(); next++) {
-            chosen.put(entries.get(next).id(), last);
-            bytes += entries.get(next).bytes();
+            Entry entry = entries.get(next);
+            chosen.put(entry.id(), last);
+            bytes += entry.bytes();
+            if (entry.row() != null) {
+                read.put(entry.id(), entry.row());
+            }
         }
     }
 
@@ -58,7 +66,10 @@ final class PageBuilder {
     }
 
     OutboxPage build(OutboxPage.Rest rest) {
-        List<PendingRow> rows = index.rows(chosen.keySet()).stream()
+        List<Long> unread =
+                chosen.keySet().stream().filter(id -> !read.containsKey(id)).toList();
+        index.rows(unread).forEach(row -> read.put(row.receipt().id(), row));
+        List<PendingRow> rows = read.values().stream()
                 .map(row -> row.before(
                         Objects.requireNonNull(chosen.get(row.receipt().id()))))
                 .toList();

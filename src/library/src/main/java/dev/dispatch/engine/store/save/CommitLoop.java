@@ -2,8 +2,6 @@ package dev.dispatch.engine.store.save;
 
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.SaveLog.Summary;
 import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.store.save.RosterRequests.Answers;
@@ -15,9 +13,7 @@ import dev.dispatch.grid.store.StoreLoop;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -60,6 +56,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     private final OwnedRosters owned;
     private final MarkComparison comparison;
     private final LostRowRepair repair;
+    private final StoredMarks marks;
     private final GroupCommit commit;
     private final SaveQueue saves;
     private final RosterLoader loader;
@@ -92,7 +89,8 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         owned = new OwnedRosters(rosters, requests, status, nanoTime);
         comparison = new MarkComparison(table, requests, nextReview, nanoTime);
         repair = new LostRowRepair(maintenance, requests, comparison);
-        commit = new GroupCommit(this, context, table, requests);
+        marks = new StoredMarks(requests);
+        commit = new GroupCommit(this, context, table, requests, marks);
         saves = new SaveQueue(rosters, table, requests, commit, comparison);
         loader = new RosterLoader(this, context, table, requests, saves);
         shutdownSave = new ShutdownSave(this, requests, owned, repair, comparison, saves);
@@ -251,6 +249,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         long start = nanoTime.getAsLong();
         nextReview.restart(REVIEW_MILLIS);
         Answers<RosterId, Summary> summaries = owned.refresh();
+        marks.retainConfirmed(summaries.given());
         if (maintenance.isDue()) {
             repair.checkAndRepair(owned);
         }
@@ -277,23 +276,16 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
             return;
         }
         if (isReview && relay.untilPass() == 0) {
-            nextReview.shortenTo(relay.continuePass(storedMarks(rosters.own(), permit), requests));
+            nextReview.shortenTo(relay.continuePass(marks.find(rosters.own(), permit), requests));
         }
         Set<WorkerId> workers = new HashSet<>();
         if (named.drainTo(workers) > 0) {
             Set<RosterId> ids = workers.stream().map(WorkerId::roster).collect(Collectors.toSet());
             ids.retainAll(rosters.own());
-            nextReview.shortenTo(relay.applyWorkers(workers, storedMarks(ids, permit), requests));
+            nextReview.shortenTo(relay.applyWorkers(workers, marks.find(ids, permit), requests));
         }
         if (isReview || !workers.isEmpty()) {
             nextReview.shortenTo(relay.untilPass());
         }
-    }
-
-    /** Asks rosters for the marks of their last saves. The relay asks for no summaries, because it could get a late answer to the same request of the review. */
-    private Map<RosterId, Mark> storedMarks(Set<RosterId> ids, Permit permit) {
-        return requests.submit(
-                new TreeSet<>(ids),
-                id -> new WorkerCommand.IfCompared<>(permit.since(), new WorkerCommand.FindStoredMark()));
     }
 }

@@ -34,6 +34,7 @@ final class GroupCommit {
     private final CommitContext context;
     private final FencedTable table;
     private final RosterRequests requests;
+    private final StoredMarks marks;
     private final SaveBacklog backlog = new SaveBacklog();
     private final Map<RosterId, Long> savedNumbers = new ConcurrentHashMap<>();
 
@@ -42,11 +43,17 @@ final class GroupCommit {
 
     private boolean hasFailed;
 
-    GroupCommit(StoreLoop<CommitStatus> loop, CommitContext context, FencedTable table, RosterRequests requests) {
+    GroupCommit(
+            StoreLoop<CommitStatus> loop,
+            CommitContext context,
+            FencedTable table,
+            RosterRequests requests,
+            StoredMarks marks) {
         this.loop = loop;
         this.context = context;
         this.table = table;
         this.requests = requests;
+        this.marks = marks;
     }
 
     /**
@@ -63,12 +70,13 @@ final class GroupCommit {
             if (!present.isGrantedSince(permit.since())) {
                 return false;
             }
+            marks.forget(checkpoints.keySet()); // they are in doubt if the commit fails or is refused
             hasFailed = true; // stays true if the commit throws
             FencedTable.Outcome outcome = table.commit(present.epoch(), checkpoints, loop.clock.millis());
             hasFailed = false;
             if (outcome instanceof FencedTable.Committed) {
                 loop.status.outages.committed();
-                BatchScope.run(() -> committed(checkpoints, present.epoch(), start));
+                BatchScope.run(() -> committed(checkpoints, present, start));
                 return true;
             }
             if (!(outcome instanceof FencedTable.Rejected rejected)) {
@@ -106,13 +114,14 @@ final class GroupCommit {
         return requests.submit(ids, id -> new SaveCommand.TakeCheckpoint(rejected.getOrDefault(id, List.of())));
     }
 
-    private void committed(Map<RosterId, RosterCheckpoint> checkpoints, long epoch, long start) {
+    private void committed(Map<RosterId, RosterCheckpoint> checkpoints, Permit permit, long start) {
         List<Acknowledgment> acknowledgments = new ArrayList<>();
         Set<WorkerId> followUpTargets = new HashSet<>();
         checkpoints.forEach((id, saved) -> {
             // Tells the roster that it is saved. If this command gets lost, the store refuses the next save, and the
             // roster is compared
-            requests.fireAndForget(id, new SaveCommand.Compare(saved.from(), saved.to(), epoch));
+            requests.fireAndForget(id, new SaveCommand.Compare(saved.from(), saved.to(), permit.epoch()));
+            marks.remember(id, saved.to(), permit);
             savedNumbers.put(id, saved.to().number());
             if (!saved.workers().isEmpty()) {
                 loop.lostRows.saved(id, saved.workers().get(saved.workers().size() - 1));

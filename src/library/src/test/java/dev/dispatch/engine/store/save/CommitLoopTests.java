@@ -12,6 +12,7 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.FakeCluster;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.RosterCheckpoint;
 import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.store.SimulatedRows;
@@ -27,12 +28,14 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.ArgumentCaptor;
 import org.springframework.util.ReflectionUtils;
 
 /** Single steps of the loop, with one roster and a model of the database. */
@@ -120,6 +123,41 @@ class CommitLoopTests {
         verify(relay).applyWorkers(eq(workers), eq(Map.of(ROSTER, rows.mark(ROSTER))), any());
         verify(relay, never()).requestPass();
         verify(relay, never()).continuePass(any(), any());
+    }
+
+    @Test
+    void relayGetsTheMarkOfTheLastSaveWithoutAskingTheRoster() {
+        enlist("Ada");
+        review();
+        review();
+        cluster.received.clear();
+
+        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, rows.mark(ROSTER));
+        assertThat(cluster.received).isEmpty();
+    }
+
+    @Test
+    void relayGetsNoMarkFromBeforeTheLossOfAnInstance() {
+        cluster.permit = Permit.granted(2, 2);
+
+        assertThat(marksForWakeUpCall()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void relayLearnsOfTheSaveOfAnotherInstanceByAReviewOrARefusal(boolean isRefused) {
+        enlist("Ada");
+        RosterCheckpoint saved = Objects.requireNonNull(cluster.roster().checkpoint());
+        rows.commit(0, Map.of(ROSTER, saved), 0);
+        if (isRefused) {
+            loop.requestSave(ROSTER.kind(), ROSTER.key());
+            loop.step(false);
+        } else {
+            loop.requestReview();
+        }
+        cluster.roster().compare(saved.from(), saved.to(), 0);
+
+        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, saved.to());
     }
 
     @ParameterizedTest
@@ -223,6 +261,14 @@ class CommitLoopTests {
 
         assertThat(loop.step(true)).isEqualTo(StoreLoop.DONE);
         assertThat(rows.workers).containsKey("Ada");
+    }
+
+    private Map<RosterId, Mark> marksForWakeUpCall() {
+        loop.requestRelay(List.of(new WorkerId(ROSTER, "Ada")));
+        loop.step(false);
+        ArgumentCaptor<Map<RosterId, Mark>> marks = ArgumentCaptor.captor();
+        verify(relay).applyWorkers(any(), marks.capture(), any());
+        return marks.getValue();
     }
 
     private void makePassDue() {
