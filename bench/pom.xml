@@ -9,7 +9,7 @@
     <artifactId>dispatch-bench</artifactId>
     <version>0.1.0-SNAPSHOT</version>
     <name>Dispatch benchmark</name>
-    <description>Compares Dispatch with db-scheduler, DBOS, Restate, Apache Pekko and the scheduled executor of Hazelcast</description>
+    <description>Compares Dispatch with db-scheduler, DBOS, Apache Pekko and the scheduled executor of Hazelcast</description>
     <licenses>
         <license>
             <name>Apache-2.0</name>
@@ -44,10 +44,6 @@
         <jackson-annotations.version>2.22</jackson-annotations.version>
         <pekko.version>1.7.0</pekko.version>
         <picocli.version>4.7.7</picocli.version>
-        <restate.version>2.4.0</restate.version>
-        <!-- The versions that Restate depends on -->
-        <log4j.version>2.24.3</log4j.version>
-        <vertx.version>4.5.18</vertx.version>
         <scala.binary.version>2.13</scala.binary.version>
 
         <!-- The same version as in the main pom: the last Error Prone that runs on JDK 17 -->
@@ -131,34 +127,6 @@
                     <artifactId>kotlin-stdlib</artifactId>
                 </exclusion>
             </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>dev.restate</groupId>
-            <artifactId>sdk-java-http</artifactId>
-            <version>${restate.version}</version>
-            <exclusions>
-                <!-- All systems log through SLF4J -->
-                <exclusion>
-                    <groupId>org.apache.logging.log4j</groupId>
-                    <artifactId>log4j-core</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>org.jetbrains.kotlin</groupId>
-                    <artifactId>kotlin-stdlib</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>org.apache.logging.log4j</groupId>
-            <artifactId>log4j-to-slf4j</artifactId>
-            <version>${log4j.version}</version>
-            <scope>runtime</scope>
-        </dependency>
-        <!-- Only its API can bind a service of Restate to loopback -->
-        <dependency>
-            <groupId>io.vertx</groupId>
-            <artifactId>vertx-core</artifactId>
-            <version>${vertx.version}</version>
         </dependency>
         <dependency>
             <groupId>com.zaxxer</groupId>
@@ -254,8 +222,7 @@
                 <version>${maven-compiler-plugin.version}</version>
                 <configuration>
                     <compilerArgs>
-                        <!-- classfile: Vert.x has annotations whose library it does not depend on -->
-                        <arg>-Xlint:all,-classfile,-processing,-serial</arg>
+                        <arg>-Xlint:all,-processing,-serial</arg>
                         <arg>-Werror</arg>
                         <arg>-XDcompilePolicy=simple</arg>
                         <arg>--should-stop=ifError=FLOW</arg>

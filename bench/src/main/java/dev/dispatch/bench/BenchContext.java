@@ -2,6 +2,8 @@ package dev.dispatch.bench;
 
 import dev.dispatch.bench.cluster.BenchException;
 import dev.dispatch.bench.cluster.Cluster;
+import dev.dispatch.bench.cluster.CompilerUsage;
+import dev.dispatch.bench.cluster.Compilers;
 import dev.dispatch.bench.cluster.DispatchCenters;
 import dev.dispatch.bench.cluster.HeroCreation;
 import dev.dispatch.bench.cluster.Http;
@@ -100,6 +102,17 @@ record BenchContext(
     /** Logs the measurements of a row, or why they failed. */
     void log(Map<String, String> labels, Object result) {
         log("%s: %s".formatted(String.join(", ", labels.values()), result));
+    }
+
+    /** Waits until the compilers of a cluster rest, and logs their usage. */
+    WarmUp warmUp(Cluster cluster) {
+        Compilers compilers = cluster.compilers();
+        return compilers.preferredDuring(() -> WarmUp.await(workers.warmUp(), time -> logged(compilers.watch(time))));
+    }
+
+    private CompilerUsage logged(CompilerUsage usage) {
+        log("warming up: compilers take %.2f cores, and wait for %.2f".formatted(usage.running(), usage.waiting()));
+        return usage;
     }
 
     /** Repeats and logs a measurement. */

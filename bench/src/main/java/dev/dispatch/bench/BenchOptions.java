@@ -42,8 +42,8 @@ final class BenchOptions {
             paramLabel = "PEER",
             description =
                     "Systems to measure; default: all. In steady, beside dispatch: pekko, scheduler. In workers: dispatch (defaults: durable calls),"
-                            + " await-store, stored (await-store and acknowledge=stored), db-scheduler, dbos,"
-                            + " restate (needs restate-server on the PATH). In workers, the systems run in the given order."
+                            + " await-store, stored (await-store and acknowledge=stored), db-scheduler, dbos."
+                            + " In workers, the systems run in the given order."
                             + " If the speed of the machine drifts, alternate them: dispatch,dbos,dispatch,dbos.")
     private List<String> peers = new ArrayList<>();
 
@@ -56,7 +56,7 @@ final class BenchOptions {
     @Option(
             names = "--window",
             description =
-                    "Length of a measurement; default: 30s; 10s in workers; 3s in footprint. Warm-ups scale with it, except in workers.")
+                    "Length of a measurement; default: 30s; 3s in footprint. Warm-ups scale with it, except in workers.")
     private @Nullable Duration window;
 
     @Option(

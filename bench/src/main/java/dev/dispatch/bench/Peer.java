@@ -10,8 +10,7 @@ enum Peer {
             "-Ddispatch.workers.devices.await-store=true"),
     STORED(Peer.DURABLE, AWAIT_STORE.jvmOptions + " -Ddispatch.store.acknowledge=stored"),
     DB_SCHEDULER(Peer.DURABLE, ""),
-    DBOS(Peer.DURABLE + "; no failover", ""),
-    RESTATE(Peer.DURABLE, "");
+    DBOS(Peer.DURABLE + "; no failover", "");
 
     private static final String DURABLE = "stores each call; may repeat one turn";
 
@@ -30,7 +29,7 @@ enum Peer {
     boolean isDispatch() {
         return switch (this) {
             case DISPATCH, AWAIT_STORE, STORED -> true;
-            case DB_SCHEDULER, DBOS, RESTATE -> false;
+            case DB_SCHEDULER, DBOS -> false;
         };
     }
 

@@ -36,6 +36,10 @@ record Row(Map<String, String> labels, Measurements measurements, List<Measureme
         return new Row(labels, measurements.and(more), runs, note);
     }
 
+    Row withNote(String text) {
+        return new Row(labels, measurements, runs, text);
+    }
+
     /** The values of a measurement in the runs that have it. */
     DoubleStream values(String key) {
         return runs.stream()

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A table of {@code bench/run workers}, with a cold and a warm row for each workload and peer.
+ * A table of {@code bench/run workers}.
  *
  * @param peers the names of its {@link Peer}s
  * @param columns the keys of its measurements
@@ -24,11 +24,13 @@ record Shape(
         List<String> columns,
         List<Workload> workloads) {
 
-    private static final String TURNS = "turns cpu cores database compilers p50 p99 latest";
-    private static final String MESSAGES = TURNS + " calls callP50 callP99 failed";
+    private static final String TURNS = "turns cpu jvmCpu databaseCpu cores database compilers p50 p99 latest";
+    private static final String TURNS_AND_CALLS = TURNS + " calls callP50 callP99 failed";
     private static final String HANDOVER = "turns latest stop join";
     private static final String DURABLE_PEERS = "dispatch await-store stored db-scheduler";
     private static final String ONE_TIME_PEERS = "dispatch await-store stored db-scheduler dbos";
+    private static final String PEAK_AND_RATE =
+            "At full load, at most 9,000 wait for their turn. Times count from the time at which a call was due.";
     private static final String ON_NETWORK = "roundTrip turns p50 p99 callP50 callP99 failed cores database compilers";
     private static final String NETWORK =
             "Each instance and the database have a host of their own. One direction between two hosts takes the whole delay."
@@ -41,23 +43,24 @@ record Shape(
             withStore(
                     "own-pauses",
                     "Each worker chooses its next pause.",
-                    DURABLE_PEERS + " restate",
+                    DURABLE_PEERS,
                     TURNS,
                     new Workload(1_000, OWN_PAUSE)),
             withStore(
                     "one-time",
-                    "Callers enlist one worker after the other, which finishes in its first turn. At most 9,000 wait for it.",
+                    "Callers enlist workers that finish in their first turn. " + PEAK_AND_RATE,
                     ONE_TIME_PEERS,
-                    TURNS + " calls failed",
-                    new Workload(0, ONCE, Calls.ENLIST)),
+                    TURNS_AND_CALLS,
+                    new Workload(0, ONCE, Calls.ENLIST),
+                    new Workload(0, ONCE, Calls.ENLIST).withRate(300)),
             withStore(
                     "on-commit",
-                    "The same, but each caller enlists in a transaction of Spring, which has no other statement. The second workload has a fixed rate:"
-                            + " 80 % of the turns that warm db-scheduler takes with 32 callers. Its lateness counts from the time at which a call was due.",
+                    "Callers enlist one-time workers, each in a transaction of Spring that has no other statement. "
+                            + PEAK_AND_RATE,
                     "dispatch stored db-scheduler",
-                    TURNS + " calls failed",
+                    TURNS_AND_CALLS,
                     new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT),
-                    new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT).withRate(Workload.BELOW_DB_SCHEDULER)),
+                    new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT).withRate(300)),
             withStore(
                     "now-and-then",
                     "Ten workers are enlisted each second, and each finishes in its first turn. Lateness counts from the time at which the call was due.",
@@ -104,8 +107,8 @@ record Shape(
             withStore(
                     "messages",
                     "Callers send to one random worker after the other. A handled message counts as a turn. At most 9,000 wait.",
-                    "dispatch stored restate",
-                    MESSAGES,
+                    "dispatch stored",
+                    TURNS_AND_CALLS,
                     new Workload(10_000, ASLEEP, Calls.SEND),
                     new Workload(10_000, ASLEEP, Calls.CALL)),
             withStore(

@@ -87,7 +87,7 @@ record WaitingCluster(BenchContext context, Size size, Cluster cluster, TurnChec
                 + " -Ddispatch.workers.devices.virtual-threads=true -Ddispatch.workers.devices.limit=" + size.heroes());
         String ports = server.ports().stream().map(String::valueOf).collect(Collectors.joining(","));
         return PeerSystem.ofWorkers(
-                        "workers", new Workload((int) size.heroes(), Workload.Pace.EVERY), classPath, options)
+                        "workers", new Workload((int) size.heroes(), Workload.Pace.EVERY).encode(), classPath, options)
                 .with("--server-ports", ports);
     }
 

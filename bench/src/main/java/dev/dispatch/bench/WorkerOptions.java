@@ -41,10 +41,13 @@ final class WorkerOptions {
             description = "Length of the cold window of workers, which begins with the load; default: 30s.")
     private Duration cold = Duration.ofSeconds(30);
 
+    @Option(names = "--warm-up", description = "Longest wait for the JIT compilers to rest, at each load; default: 6m.")
+    private Duration warmUp = Duration.ofMinutes(6);
+
     @Option(
-            names = "--warm-up",
-            description = "Time between the cold window of workers and the warm ones; default: 60s.")
-    private Duration warmUp = Duration.ofSeconds(60);
+            names = "--cold-only",
+            description = "Measure only the cold window of workers, on new instances for each workload.")
+    private boolean isColdOnly;
 
     @Option(
             names = "--rate",
@@ -95,6 +98,10 @@ final class WorkerOptions {
 
     Duration warmUp() {
         return warmUp;
+    }
+
+    boolean isColdOnly() {
+        return isColdOnly;
     }
 
     boolean isProfiled() {

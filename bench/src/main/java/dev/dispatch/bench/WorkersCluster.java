@@ -2,6 +2,7 @@ package dev.dispatch.bench;
 
 import dev.dispatch.bench.cluster.BenchException;
 import dev.dispatch.bench.cluster.Cluster;
+import dev.dispatch.bench.cluster.CpuUsage;
 import dev.dispatch.bench.cluster.Http;
 import dev.dispatch.bench.cluster.Node;
 import dev.dispatch.bench.cluster.Wait;
@@ -9,7 +10,6 @@ import dev.dispatch.bench.workers.Figures;
 import dev.dispatch.bench.workers.Workload;
 import dev.dispatch.bench.workers.Workload.Pace;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.DoubleSupplier;
 import org.HdrHistogram.Histogram;
@@ -30,8 +30,9 @@ final class WorkersCluster {
     private static final Duration PING_INTERVAL = Duration.ofMillis(100);
 
     private final Cluster cluster;
-    private final Workload workload;
     private final DoubleSupplier database;
+    private Workload workload;
+    private int enlisted;
     private int stops;
 
     /** {@code database} tells the processor time of the store up to now, in seconds. */
@@ -51,28 +52,37 @@ final class WorkersCluster {
     }
 
     private void enlist() {
-        for (int from = 0; from < workload.workers(); from += BATCH) {
-            int to = Math.min(from + BATCH, workload.workers());
-            cluster.http().send(cluster.system().creationRequest(cluster.node(from / BATCH), from, to - from));
+        while (enlisted < workload.workers()) {
+            int count = Math.min(BATCH, workload.workers() - enlisted);
+            cluster.http().send(cluster.system().creationRequest(cluster.node(enlisted / BATCH), enlisted, count));
+            enlisted += count;
         }
     }
 
-    /** Enlists all workers, and starts the callers. */
-    void start() {
-        enlist();
+    /** Enlists all workers, and measures a window that begins with the first call. */
+    Measurements start(Duration length) {
         ask(cluster.nodes(), "/start");
+        enlist();
+        return window(length, this::announceWorkload);
     }
 
-    /** Speeds up a light load, so that its code gets compiled. The last part of the time has the normal load again. */
-    void warmUp(Duration length) {
-        Duration settling = Collections.min(List.of(ROUND, length.dividedBy(2)));
+    private void announceWorkload() {
+        ask(cluster.nodes(), "/settle", workload.encode());
+    }
+
+    /** Runs the same work at full load until {@link #settle}. */
+    void hurry() {
         ask(cluster.nodes(), "/hurry");
-        Wait.sleep(length.minus(settling));
-        if (workload.hasRate() && workload.pace() != Pace.EVERY) {
+    }
+
+    /** Goes on with a workload that {@linkplain Workload#canFollow can follow} the present one. */
+    void settle(Workload next) {
+        workload = next;
+        if (next.hasRate() && next.pace() != Pace.EVERY) {
             drain();
         }
-        ask(cluster.nodes(), "/settle");
-        Wait.sleep(settling);
+        enlist();
+        announceWorkload();
     }
 
     /** Lets the system finish the backlog of the warm-up, which would otherwise count as lateness at the fixed rate. */
@@ -102,20 +112,27 @@ final class WorkersCluster {
     }
 
     Measurements window(Duration length) {
+        return window(length, () -> {});
+    }
+
+    private Measurements window(Duration length, Runnable atStart) {
         // Reading /proc takes a while on busy cores, so the figures of the instances have a clock of their own
-        Usage before = Usage.of(cluster, database);
+        CpuUsage before = CpuUsage.of(cluster, database.getAsDouble());
         ask(cluster.nodes(), "/figures"); // resets them
         long start = System.nanoTime();
+        atStart.run();
         Histogram roundTrips = pingUntil(start + length.toNanos());
         Figures figures = figures(cluster.nodes());
-        double seconds = (System.nanoTime() - start) / 1e9;
-        Usage cores = Usage.of(cluster, database).coresSince(before);
-        double busy = cores.instances() - cores.compilers() + cores.database();
+        double seconds = figures.nanos() / 1e9 / cluster.nodes().size();
+        CpuUsage cores = CpuUsage.of(cluster, database.getAsDouble()).coresSince(before);
+        double busy = cores.jvms().getSum() + cores.database();
         double turns = figures.lateness().getTotalCount();
         return new Measurements()
                 .with("roundTrip", millis(roundTrips, 50))
                 .with("turns", turns / seconds)
                 .with("cpu", busy * seconds / turns * 1e6)
+                .with("jvmCpu", cores.jvms().getSum() * seconds / turns * 1e6)
+                .with("databaseCpu", cores.database() * seconds / turns * 1e6)
                 .with("calls", figures.calls().getTotalCount() / seconds)
                 .with("callP50", millis(figures.calls(), 50))
                 .with("callP99", millis(figures.calls(), 99))
@@ -123,7 +140,8 @@ final class WorkersCluster {
                 .with("p50", millis(figures.lateness(), 50))
                 .with("p99", millis(figures.lateness(), 99))
                 .with("latest", millis(figures.lateness(), 100))
-                .with("cores", busy)
+                .with("cores", cores.jvms().getSum())
+                .with("busiest", cores.jvms().getMax())
                 .with("database", cores.database())
                 .with("compilers", cores.compilers());
     }
@@ -151,31 +169,15 @@ final class WorkersCluster {
     }
 
     private List<String> ask(List<Node> nodes, String path) {
-        nodes.forEach(Node::requireAlive);
-        return nodes.stream()
-                .map(node -> cluster.http().send(Http.post(node.uri(path), "")))
-                .toList();
+        return ask(nodes, path, "");
     }
 
-    /** The clock and the processor time up to now, in seconds. */
-    private record Usage(double seconds, double instances, double compilers, double database) {
-
-        static Usage of(Cluster cluster, DoubleSupplier database) {
-            return new Usage(
-                    System.nanoTime() / 1e9,
-                    cluster.nodes().stream().mapToDouble(Node::cpuSeconds).sum(),
-                    cluster.nodes().stream().mapToDouble(Node::compilerSeconds).sum(),
-                    database.getAsDouble());
-        }
-
-        /** The usage in an average second. */
-        Usage coresSince(Usage before) {
-            double time = seconds - before.seconds;
-            return new Usage(
-                    1,
-                    (instances - before.instances) / time,
-                    (compilers - before.compilers) / time,
-                    (database - before.database) / time);
-        }
+    /** Asks all instances at once, so that their windows begin and end together. */
+    private List<String> ask(List<Node> nodes, String path, String body) {
+        nodes.forEach(Node::requireAlive);
+        return cluster.http()
+                .sendAll(nodes.stream()
+                        .map(node -> Http.post(node.uri(path), body))
+                        .toList());
     }
 }

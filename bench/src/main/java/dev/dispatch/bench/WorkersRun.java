@@ -6,14 +6,12 @@ import dev.dispatch.bench.cluster.Machine;
 import dev.dispatch.bench.cluster.Node;
 import dev.dispatch.bench.cluster.PeerSystem;
 import dev.dispatch.bench.cluster.PostgresqlStore;
-import dev.dispatch.bench.cluster.RestateServer;
 import dev.dispatch.bench.workers.DbSchedulerSystem;
 import dev.dispatch.bench.workers.Workload;
 import dev.dispatch.testing.Network;
 import dev.dispatch.testing.Network.Host;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,23 +20,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
-/** Runs one workload on new instances of a peer, with a new store. */
-record WorkersRun(BenchContext context, Shape shape, Workload workload, Peer peer, String build) {
+/** Starts instances of a peer with a new store, and runs one workload after the other on them. */
+record WorkersRun(BenchContext context, Shape shape, List<Workload> workloads, Peer peer, String build) {
 
     /** Each network has its own subnet, because the kernel removes the interface of the last one only after a while. */
     private static final AtomicInteger subnets = new AtomicInteger();
 
-    /** Returns a cold and a warm row. The size of the heap has only one row, and so has a run that fails while it is cold. */
+    /** Returns a cold row of the first workload, and a warm row of each. The size of the heap has only one row. */
     List<Row> rows(PeerSystem system) {
-        return context.attemptAll(labels("–"), () -> {
-            if (workload.roundTripMillis() > 0) {
+        return context.attemptAll(labels(first(), "–"), () -> {
+            if (first().roundTripMillis() > 0) {
                 return onNetwork(system);
             }
-            PeerSystem local = system.on(Collections.nCopies(workload.instances(), Machine.LOOPBACK));
+            PeerSystem local = system.on(Collections.nCopies(first().instances(), Machine.LOOPBACK));
             if (!shape.hasStore()) {
                 return withoutStore(local);
             }
-            return peer == Peer.RESTATE ? onRestate(local) : onPostgresql(local, Machine.LOOPBACK.address());
+            return onPostgresql(local, Machine.LOOPBACK.address());
         });
     }
 
@@ -48,12 +46,8 @@ record WorkersRun(BenchContext context, Shape shape, Workload workload, Peer pee
         }
     }
 
-    private List<Row> onRestate(PeerSystem system) {
-        try (RestateServer server = new RestateServer(context.logs().resolve(system.name() + "-server.log"));
-                Cluster cluster = context.start(system)) {
-            server.register(context.http());
-            return measure(cluster, server::cpuSeconds);
-        }
+    private Workload first() {
+        return workloads.get(0);
     }
 
     /** Each instance has a host of its own. The database shares that of the benchmark. */
@@ -61,10 +55,10 @@ record WorkersRun(BenchContext context, Shape shape, Workload workload, Peer pee
         try (Network network = new Network(subnets.incrementAndGet())) {
             network.connectThisProcess();
             List<Host> hosts = new ArrayList<>();
-            while (hosts.size() < workload.instances()) {
+            while (hosts.size() < first().instances()) {
                 hosts.add(network.add());
             }
-            network.delay(hosts, workload.roundTripMillis());
+            network.delay(hosts, first().roundTripMillis());
             List<Machine> machines = hosts.stream()
                     .map(host -> new Machine(host.address(), host.launcher()))
                     .toList();
@@ -87,39 +81,62 @@ record WorkersRun(BenchContext context, Shape shape, Workload workload, Peer pee
     }
 
     private List<Row> measure(Cluster cluster, DoubleSupplier storeSeconds) {
-        WorkersCluster workers = new WorkersCluster(cluster, workload, storeSeconds);
+        WorkersCluster workers = new WorkersCluster(cluster, first(), storeSeconds);
         BenchContext once = context.withRepeat(1);
         if (shape.has("heap")) {
-            return List.of(once.repeat(labels("–"), () -> workers.heap(context.window())));
+            return List.of(once.repeat(labels(first(), "–"), () -> workers.heap(context.window())));
         }
-        workers.start();
-        Row cold = once.repeat(
-                labels("cold"), () -> window(workers, context.workers().cold()));
-        Row warm = context.attempt(labels("warm"), () -> {
-            workers.warmUp(context.workers().warmUp());
-            return profiled(cluster, () -> context.repeat(labels("warm"), () -> window(workers, context.window())));
-        });
-        return List.of(cold, warm);
+        List<Row> rows = new ArrayList<>();
+        rows.add(once.repeat(
+                labels(first(), "cold"),
+                () -> withHandover(workers, workers.start(context.workers().cold()))));
+        if (!context.workers().isColdOnly()) {
+            rows.addAll(context.attemptAll(labels(first(), "warm"), () -> warmRows(cluster, workers)));
+        }
+        return rows;
     }
 
-    private Measurements window(WorkersCluster workers, Duration length) {
-        Measurements window = workers.window(length);
+    private List<Row> warmRows(Cluster cluster, WorkersCluster workers) {
+        if (first().needsHurry()) {
+            workers.hurry();
+        }
+        WarmUp atFullLoad = context.warmUp(cluster);
+        return workloads.stream()
+                .map(workload -> context.attempt(
+                        labels(workload, "warm"), () -> warmRow(cluster, workers, workload, atFullLoad)))
+                .toList();
+    }
+
+    private Row warmRow(Cluster cluster, WorkersCluster workers, Workload workload, WarmUp atFullLoad) {
+        WarmUp warmUp = atFullLoad;
+        if (workload.needsHurry() || !workload.equals(first())) {
+            workers.settle(workload);
+            // Another load takes other branches, which the compilers have left out so far
+            warmUp = warmUp.plus(context.warmUp(cluster));
+            workers.settle(workload); // ends any backlog that the compilers have caused
+        }
+        Supplier<Row> windows = () ->
+                context.repeat(labels(workload, "warm"), () -> withHandover(workers, workers.window(context.window())));
+        return warmUp.addTo(profiled(cluster, workloads.indexOf(workload) + 1, windows));
+    }
+
+    private Measurements withHandover(WorkersCluster workers, Measurements window) {
         return shape.has("stop") ? window.and(workers.stopAndJoin()) : window;
     }
 
-    private Row profiled(Cluster cluster, Supplier<Row> measurement) {
+    private Row profiled(Cluster cluster, int number, Supplier<Row> measurement) {
         List<Node> nodes = context.workers().isProfiled() ? cluster.nodes() : List.of();
         Path logs = context.logs().toAbsolutePath();
         nodes.forEach(node -> node.jcmd("JFR.start name=bench settings=profile"));
         Row row = measurement.get();
         nodes.stream()
                 .filter(Node::isAlive)
-                .forEach(node ->
-                        node.jcmd("JFR.stop name=bench filename=\"%s.jfr\"".formatted(logs.resolve(node.name()))));
+                .forEach(node -> node.jcmd("JFR.stop name=bench filename=\"%s-load-%d.jfr\""
+                        .formatted(logs.resolve(node.name()), number)));
         return row;
     }
 
-    private Map<String, String> labels(String phase) {
+    private Map<String, String> labels(Workload workload, String phase) {
         String guarantee = peer.guarantee(shape.hasStore());
         return Row.labels("workers", workload, "system", peer, "build", build, "guarantee", guarantee, "phase", phase);
     }

@@ -3,18 +3,19 @@ package dev.dispatch.bench;
 import dev.dispatch.bench.cluster.JvmOptions;
 import dev.dispatch.bench.cluster.PeerSystem;
 import dev.dispatch.bench.workers.Workload;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Measures a {@link Shape}. Each workload, peer and build has a {@link WorkersRun}. */
+/** Measures a {@link Shape}. Workloads share a {@link WorkersRun} where they can, because a warm-up takes minutes. */
 final class WorkersScenario extends Scenario {
 
     private static final List<Column> COLUMNS = List.of(
             new Column("roundTrip", "measured round trip ms", 2),
             new Column("turns", "turns/s", 0),
             new Column("cpu", "CPU µs per turn", 1),
+            new Column("jvmCpu", "µs in the JVMs", 1),
+            new Column("databaseCpu", "µs in the database", 1),
             new Column("calls", "calls/s", 0),
             new Column("callP50", "call p50 ms", 1),
             new Column("callP99", "call p99 ms", 1),
@@ -24,42 +25,25 @@ final class WorkersScenario extends Scenario {
             new Column("latest", "latest ms", 1),
             new Column("stop", "latest during a stop ms", 0),
             new Column("join", "latest during a join ms", 0),
-            new Column("cores", "cores", 3),
-            new Column("database", "of them the database", 3),
+            new Column("cores", "cores of the JVMs", 3),
+            new Column("busiest", "cores of the busiest JVM", 3),
+            new Column("database", "cores of the database", 3),
             new Column("compilers", "cores of compilers, not included", 3),
+            WarmUp.COLUMN,
             new Column("heap", "growth of all heaps MB", 1),
             new Column("bytes", "bytes per worker", 0));
-
-    /** A compiler thread that ends would take its time out of /proc, and most full collections would leave some garbage. */
-    private static final String MEASURABLE = "-XX:-UseDynamicNumberOfCompilerThreads -XX:MarkSweepAlwaysCompactCount=1";
-
-    private static final double SHARE_OF_DB_SCHEDULER = 0.8;
 
     private final Shape shape;
 
     WorkersScenario(Shape shape) {
         super(
                 shape.name(),
-                shape.title() + " " + stores(shape),
+                shape.title() + (shape.hasStore() ? " All on PostgreSQL." : " No store."),
                 COLUMNS.stream()
-                        .filter(column -> shape.has(column.key()))
-                        .filter(column -> shape.hasStore() || !column.key().equals("database"))
+                        .filter(column -> column.equals(WarmUp.COLUMN) ? !shape.has("heap") : shape.has(column.key()))
+                        .filter(column -> shape.hasStore() || !column.key().startsWith("database"))
                         .toList());
         this.shape = shape;
-    }
-
-    private static String stores(Shape shape) {
-        if (!shape.hasStore()) {
-            return "No store.";
-        }
-        return shape.peers().contains(Peer.RESTATE.toString())
-                ? "All on PostgreSQL, except Restate, whose server counts as its database."
-                : "All on PostgreSQL.";
-    }
-
-    @Override
-    Duration defaultWindow() {
-        return Duration.ofSeconds(10);
     }
 
     @Override
@@ -67,42 +51,49 @@ final class WorkersScenario extends Scenario {
         return shape.has("heap")
                 ? List.of()
                 : List.of(
-                        "Cold: the first %d s after the workers are enlisted. Warm: the same processes after %d s more."
-                                .formatted(
-                                        context.workers().cold().toSeconds(),
-                                        context.workers().warmUp().toSeconds()));
+                        "Cold: the first %d s after the workers are enlisted. The warm-up follows."
+                                .formatted(context.workers().cold().toSeconds()),
+                        WarmUp.RULE,
+                        "A light load warms up at the full load of the same work, and then again at its own.",
+                        "A warm row without a cold one comes from the processes of the row above it.");
     }
 
     @Override
     List<Row> rows(BenchContext context) {
         List<Row> rows = new ArrayList<>();
-        for (Workload workload : workloads(context)) {
-            if (workload.rate() == Workload.BELOW_DB_SCHEDULER) {
-                measure(context, workload.withRate(Workload.FULL_LOAD), Peer.DB_SCHEDULER, rows);
-                Double finished =
-                        rows.get(rows.size() - 1).measurements().values().get("turns");
-                if (finished == null) { // its row says why
-                    continue;
-                }
-                workload = workload.withRate(Math.max(1, (int) (SHARE_OF_DB_SCHEDULER * finished)));
-            }
+        for (List<Workload> workloads : runs(context)) {
             for (String name : context.peers(shape.peers())) {
-                measure(context, workload, Peer.named(name), rows);
+                measure(context, workloads, Peer.named(name), rows);
             }
         }
         return rows;
     }
 
+    /** Groups the workloads that share their instances. */
+    private List<List<Workload>> runs(BenchContext context) {
+        boolean canShare = !shape.has("heap") && !context.workers().isColdOnly();
+        List<List<Workload>> runs = new ArrayList<>();
+        Workload last = null;
+        for (Workload workload : workloads(context)) {
+            if (last == null || !canShare || !workload.canFollow(last)) {
+                runs.add(new ArrayList<>());
+            }
+            runs.get(runs.size() - 1).add(workload);
+            last = workload;
+        }
+        return runs;
+    }
+
     /** Adds the rows of each build of a peer. */
-    private void measure(BenchContext context, Workload workload, Peer peer, List<Row> rows) {
+    private void measure(BenchContext context, List<Workload> workloads, Peer peer, List<Row> rows) {
         Map<String, String> builds = peer.isDispatch() ? context.workers().builds(context.project()) : Map.of("–", "");
-        JvmOptions options = JvmOptions.of(String.join(
-                " ", MEASURABLE, peer.jvmOptions(), context.centerOptions().toString()));
+        JvmOptions options =
+                JvmOptions.of(peer.jvmOptions() + " " + context.centerOptions()).measurable();
         builds.forEach((build, classPath) -> {
             String logName = String.join("-", shape.name(), "" + (rows.size() + 1), peer.toString());
-            PeerSystem system =
-                    PeerSystem.ofWorkers(logName, workload, classPath, options).with("--system", peer.toString());
-            rows.addAll(new WorkersRun(context, shape, workload, peer, build).rows(system));
+            PeerSystem system = PeerSystem.ofWorkers(logName, workloads.get(0).encode(), classPath, options)
+                    .with("--system", peer.toString());
+            rows.addAll(new WorkersRun(context, shape, workloads, peer, build).rows(system));
         });
     }
 

@@ -116,6 +116,12 @@ public final class Cluster implements AutoCloseable {
         return new Window(from, snapshot());
     }
 
+    public Compilers compilers() {
+        return new Compilers(nodes.stream()
+                .flatMap(node -> node.compilers().threads().stream())
+                .toList());
+    }
+
     /** The used heap of all processes, after full collections. */
     public long heapBytes() {
         return nodes.stream().mapToLong(Node::heapBytesAfterFullGc).sum();

@@ -8,7 +8,10 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -73,6 +76,18 @@ public final class Http {
      */
     public String send(HttpRequest request) {
         return bodyOf(exchange(request));
+    }
+
+    /** The same for several requests at once. */
+    public List<String> sendAll(List<HttpRequest> requests) {
+        List<CompletableFuture<HttpResponse<String>>> responses = requests.stream()
+                .map(request -> client.sendAsync(request, BodyHandlers.ofString()))
+                .toList();
+        try {
+            return responses.stream().map(response -> bodyOf(response.join())).toList();
+        } catch (CompletionException e) {
+            throw new BenchException("one of %s has no answer: %s".formatted(requests, e.getCause()), e);
+        }
     }
 
     /** Sends an idempotent request, and repeats it after a 503. With millions of heroes, a center can exceed its own timeout. */

@@ -47,6 +47,11 @@ public record JvmOptions(List<String> options) {
         return options.stream().anyMatch(option -> option.startsWith("-Xmx")) ? this : withHeap(size);
     }
 
+    /** Otherwise a compiler thread that ends takes its time out of /proc, and most full collections leave garbage. */
+    public JvmOptions measurable() {
+        return of("-XX:-UseDynamicNumberOfCompilerThreads -XX:MarkSweepAlwaysCompactCount=1 " + this);
+    }
+
     @Override
     public String toString() {
         return String.join(" ", options);

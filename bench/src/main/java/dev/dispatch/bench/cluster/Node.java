@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A measured process. It is killed when this JVM exits. */
 public final class Node implements AutoCloseable {
@@ -24,6 +25,7 @@ public final class Node implements AutoCloseable {
     private final Process process;
     private final Path log;
     private final Thread shutdownHook;
+    private @Nullable Compilers compilers;
 
     private Node(String name, String host, int port, Process process, Path log) {
         this.name = name;
@@ -99,9 +101,13 @@ public final class Node implements AutoCloseable {
         return ProcessMetrics.cpuSeconds(process.pid());
     }
 
-    /** The part of {@link #cpuSeconds} that the JIT compilers have used. */
-    public double compilerSeconds() {
-        return ProcessMetrics.compilerSeconds(process.pid());
+    Compilers compilers() {
+        requireAlive();
+        // Searching hundreds of threads takes seconds on busy cores
+        if (compilers == null) {
+            compilers = ProcessMetrics.compilers(process.pid());
+        }
+        return compilers;
     }
 
     public void jcmd(String command) {

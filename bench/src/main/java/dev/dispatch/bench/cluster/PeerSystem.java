@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Another system that does the same work as Dispatch. All peers share one command line.
@@ -56,8 +55,8 @@ public record PeerSystem(
     }
 
     /** An application with workers. */
-    public static PeerSystem ofWorkers(String name, Object workload, String classPath, JvmOptions jvmOptions) {
-        List<String> arguments = List.of("--workload", new JsonMapper().writeValueAsString(workload));
+    public static PeerSystem ofWorkers(String name, String workload, String classPath, JvmOptions jvmOptions) {
+        List<String> arguments = List.of("--workload", workload);
         return new PeerSystem(name, classPath, "dev.dispatch.bench.workers.WorkersPeer", arguments, jvmOptions);
     }
 

@@ -6,7 +6,6 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The ports of the measured processes. All systems share them, because only one runs at a time. */
 public final class Ports {
@@ -37,15 +36,12 @@ public final class Ports {
      * @throws BenchException if some are in use; the message lists them
      */
     public static void requireFree() {
-        requireFree(Stream.concat(
-                        IntStream.range(FIRST_HTTP, FIRST_HTTP + MAX_NODES).boxed(),
-                        IntStream.range(FIRST_CLUSTER, FIRST_CLUSTER + MAX_NODES)
-                                .boxed())
-                .toList());
-    }
-
-    static void requireFree(List<Integer> ports) {
-        List<Integer> used = ports.stream().filter(port -> !isFree(port)).toList();
+        List<Integer> used = IntStream.range(0, MAX_NODES)
+                .flatMap(node -> IntStream.of(http(node), cluster(node)))
+                .filter(port -> !isFree(port))
+                .sorted()
+                .boxed()
+                .toList();
         if (!used.isEmpty()) {
             throw new BenchException(
                     "ports %s are in use: stop the processes there, such as bin/cluster".formatted(used));

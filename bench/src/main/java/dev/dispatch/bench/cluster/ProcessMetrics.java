@@ -38,22 +38,37 @@ final class ProcessMetrics {
         }
     }
 
-    /** Processor time of the threads of the JIT compilers. */
-    static double compilerSeconds(long pid) {
+    static Compilers compilers(long pid) {
         try (Stream<Path> threads = Files.list(file(pid, "task"))) {
-            return threads.mapToDouble(ProcessMetrics::compilerTicks).sum() / TICKS_PER_SECOND;
+            return new Compilers(threads.filter(ProcessMetrics::isCompiler).toList());
         } catch (IOException e) {
             throw unreadable(pid, e);
         }
     }
 
-    private static double compilerTicks(Path thread) {
+    private static boolean isCompiler(Path thread) {
         try {
-            String stat = Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
-            return stat.contains(" CompilerThre)") ? ticks(fieldsAfterName(stat), USER_TIME, USER_TIME + 1) : 0;
+            return Files.readString(thread.resolve("comm"), StandardCharsets.ISO_8859_1)
+                    .contains(" CompilerThre");
         } catch (IOException ended) {
-            return 0; // compilers stay, so it was another thread
+            return false; // compilers stay, so it was another thread
         }
+    }
+
+    static CompilerUsage compilerUsage(Path thread) {
+        try {
+            List<String> fields = fieldsAfterName(Files.readString(thread.resolve("stat")));
+            return new CompilerUsage(
+                    ticks(fields, USER_TIME, USER_TIME + 1) / TICKS_PER_SECOND, waitingSeconds(thread));
+        } catch (IOException e) {
+            throw new BenchException("the process of %s has ended".formatted(thread), e);
+        }
+    }
+
+    /** The time for which a thread has waited for a core; 0 if the kernel does not count it. */
+    private static double waitingSeconds(Path thread) throws IOException {
+        Path file = thread.resolve("schedstat");
+        return Files.exists(file) ? Long.parseLong(Files.readString(file).split(" ", -1)[1]) / 1e9 : 0;
     }
 
     static long residentBytes(long pid) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -44,6 +45,15 @@ public final class PeerServer {
             action.run();
             return "done\n";
         });
+    }
+
+    /** Adds a route that passes the body of the request to an action. */
+    public PeerServer receive(String path, Consumer<String> action) {
+        http.createContext(path, exchange -> {
+            action.accept(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            respond(exchange, new Response(200, "done\n"));
+        });
+        return this;
     }
 
     /** Serves until the process ends. */

@@ -16,18 +16,17 @@ import org.slf4j.LoggerFactory;
 final class Application {
 
     private static final Logger log = LoggerFactory.getLogger(Application.class);
-    private static final int LIGHT_LOAD = 2_000;
-    private static final int HURRY = 10;
 
     /** How far the callers of an instance may be ahead of its turns. Otherwise a cheap call would take the cores from the turns. */
     private static final int MAX_AHEAD = 3_000;
 
-    private final Workload workload;
     private final Recorder lateness = Figures.newRecorder();
     private final Recorder calls = Figures.newRecorder();
     private final AtomicLong failedCalls = new AtomicLong();
+    private final AtomicLong figuresSince = new AtomicLong(System.nanoTime());
     private final Semaphore ahead = new Semaphore(MAX_AHEAD);
     private final Arrivals arrivals = new Arrivals();
+    private volatile Workload workload;
     private volatile int speed = 1;
 
     Application(Workload workload) {
@@ -70,46 +69,45 @@ final class Application {
         return device.checked(device.dueAt());
     }
 
-    /** Starts the callers of an instance. */
+    /** Starts the callers of an instance, which wait for {@link #settle}. */
     void start(WorkerSystem system, int instance) {
-        settle();
         for (int caller = instance; caller < workload.callers(); caller += workload.instances()) {
             String name = "caller-" + caller;
             new Thread(() -> callForever(system, name), name).start();
         }
     }
 
-    /** Runs a light load ten times as fast until {@link #settle}. */
+    /** Runs the same work at full load until {@link #settle}. */
     void hurry() {
-        speed = workload.workers() <= LIGHT_LOAD || workload.pace() == Pace.ASLEEP ? HURRY : 1;
-        restartCalls(speed);
+        speed = workload.speedUp();
+        restartCalls(Arrivals.UNLIMITED);
     }
 
-    /** Stops calls that have a rate until {@link #settle}. */
+    /** Stops the calls until {@link #settle}. */
     void pause() {
         restartCalls(0);
     }
 
-    void settle() {
+    /** Goes on with a workload that {@linkplain Workload#canFollow can follow} the present one. */
+    void settle(Workload next) {
+        workload = next;
         speed = 1;
-        restartCalls(1);
+        restartCalls(next.hasRate() ? (double) next.rate() / next.instances() : Arrivals.UNLIMITED);
     }
 
-    private void restartCalls(int factor) {
-        if (workload.hasRate()) {
-            arrivals.restart((double) factor * workload.rate() / workload.instances());
-            ahead.drainPermits();
-            ahead.release(MAX_AHEAD);
-        }
+    private void restartCalls(double perSecond) {
+        arrivals.restart(perSecond);
+        ahead.drainPermits();
+        ahead.release(MAX_AHEAD);
     }
 
     private void callForever(WorkerSystem system, String caller) {
         for (long call = 0; ; call++) {
-            // A fixed rate is never held back while it is measured
-            if (workload.needsBackpressure() && (!workload.hasRate() || speed == HURRY)) {
+            // A fixed rate is never held back
+            if (workload.needsBackpressure() && arrivals.isUnlimited()) {
                 ahead.acquireUninterruptibly();
             }
-            Instant dueAt = workload.hasRate() ? arrivals.awaitNext() : Instant.now();
+            Instant dueAt = arrivals.awaitNext();
             try {
                 call(system, caller + "-" + call, dueAt);
                 calls.recordValue(microsSince(dueAt));
@@ -138,6 +136,11 @@ final class Application {
     }
 
     Figures takeFigures() {
-        return new Figures(lateness.getIntervalHistogram(), calls.getIntervalHistogram(), failedCalls.getAndSet(0));
+        long now = System.nanoTime();
+        return new Figures(
+                lateness.getIntervalHistogram(),
+                calls.getIntervalHistogram(),
+                failedCalls.getAndSet(0),
+                now - figuresSince.getAndSet(now));
     }
 }

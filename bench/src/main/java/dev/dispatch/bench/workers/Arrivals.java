@@ -11,6 +11,9 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class Arrivals {
 
+    /** The rate at which a call is due whenever a caller is free. */
+    static final double UNLIMITED = Double.POSITIVE_INFINITY;
+
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     private volatile Rate rate = new Rate(0, Instant.EPOCH);
@@ -23,11 +26,18 @@ final class Arrivals {
         rate = new Rate(perSecond, Instant.now());
     }
 
+    boolean isUnlimited() {
+        return rate.perSecond() == UNLIMITED;
+    }
+
     /** Waits until the next call is due, and returns that time. It is in the past if all callers were busy. */
     synchronized Instant awaitNext() {
         Rate current = rate;
         for (; current.perSecond() == 0; current = rate) {
             LockSupport.parkNanos(PAUSE.toNanos());
+        }
+        if (current.perSecond() == UNLIMITED) {
+            return Instant.now();
         }
         double gapSeconds = ThreadLocalRandom.current().nextExponential() / current.perSecond();
         last = (last.isAfter(current.since()) ? last : current.since()).plusNanos((long) (gapSeconds * 1e9));

@@ -12,8 +12,9 @@ import org.HdrHistogram.Recorder;
  *
  * @param lateness of each turn
  * @param calls the duration of each successful call
+ * @param nanos for how long they have measured, summed over the instances
  */
-public record Figures(Histogram lateness, Histogram calls, long failedCalls) {
+public record Figures(Histogram lateness, Histogram calls, long failedCalls, long nanos) {
 
     private static final int DIGITS = 3;
 
@@ -23,7 +24,11 @@ public record Figures(Histogram lateness, Histogram calls, long failedCalls) {
     }
 
     public Figures plus(Figures other) {
-        return new Figures(sum(lateness, other.lateness), sum(calls, other.calls), failedCalls + other.failedCalls);
+        return new Figures(
+                sum(lateness, other.lateness),
+                sum(calls, other.calls),
+                failedCalls + other.failedCalls,
+                nanos + other.nanos);
     }
 
     private static Histogram sum(Histogram one, Histogram other) {
@@ -35,8 +40,8 @@ public record Figures(Histogram lateness, Histogram calls, long failedCalls) {
 
     String encode() {
         ByteBuffer bytes = ByteBuffer.allocate(
-                Long.BYTES + lateness.getNeededByteBufferCapacity() + calls.getNeededByteBufferCapacity());
-        bytes.putLong(failedCalls);
+                2 * Long.BYTES + lateness.getNeededByteBufferCapacity() + calls.getNeededByteBufferCapacity());
+        bytes.putLong(failedCalls).putLong(nanos);
         lateness.encodeIntoByteBuffer(bytes);
         calls.encodeIntoByteBuffer(bytes);
         return Base64.getEncoder().encodeToString(Arrays.copyOf(bytes.array(), bytes.position()));
@@ -45,7 +50,8 @@ public record Figures(Histogram lateness, Histogram calls, long failedCalls) {
     public static Figures decode(String text) {
         ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode(text));
         long failedCalls = bytes.getLong();
+        long nanos = bytes.getLong();
         Histogram lateness = Histogram.decodeFromByteBuffer(bytes, 0);
-        return new Figures(lateness, Histogram.decodeFromByteBuffer(bytes, 0), failedCalls);
+        return new Figures(lateness, Histogram.decodeFromByteBuffer(bytes, 0), failedCalls, nanos);
     }
 }

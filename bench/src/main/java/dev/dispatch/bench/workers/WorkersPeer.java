@@ -14,7 +14,6 @@ import javax.sql.DataSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.json.JsonMapper;
 
 /** The process of an instance that runs a {@link Workload}. The benchmark steers it by {@code /start}, {@code /hurry}, {@code /pause}, {@code /settle} and {@code /figures}. */
 public final class WorkersPeer implements Callable<Integer> {
@@ -25,7 +24,7 @@ public final class WorkersPeer implements Callable<Integer> {
     @Mixin
     private final PeerOptions options = new PeerOptions();
 
-    @Option(names = "--system", description = "db-scheduler, dbos or restate; otherwise Dispatch")
+    @Option(names = "--system", description = "db-scheduler or dbos; otherwise Dispatch")
     private String name = "";
 
     @Option(names = "--workload", required = true, description = "As JSON")
@@ -50,11 +49,10 @@ public final class WorkersPeer implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         int instance = options.index();
-        Application application = new Application(new JsonMapper().readValue(workload, Workload.class));
+        Application application = new Application(Workload.decode(workload));
         WorkerSystem system = switch (name) {
             case "db-scheduler" -> new DbSchedulerSystem(application, database());
             case "dbos" -> new DbosSystem(application, database(), instance);
-            case "restate" -> new RestateSystem(application, instance, options.clusterPort());
             default ->
                 DispatchSystem.of(
                         application,
@@ -66,7 +64,7 @@ public final class WorkersPeer implements Callable<Integer> {
                 .on("/start", () -> application.start(system, instance))
                 .on("/hurry", application::hurry)
                 .on("/pause", application::pause)
-                .on("/settle", application::settle)
+                .receive("/settle", next -> application.settle(Workload.decode(next)))
                 .answer("/figures", () -> application.takeFigures().encode())
                 .start();
         return 0;

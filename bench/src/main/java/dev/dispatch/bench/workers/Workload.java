@@ -2,12 +2,13 @@ package dev.dispatch.bench.workers;
 
 import dev.dispatch.bench.cluster.Cluster;
 import java.util.Locale;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The work that every system gets. Turns do nothing but change their state.
  *
  * @param workers enlisted in batches before the warm-up
- * @param rate calls a second at all instances together, or {@link #FULL_LOAD}, or {@link #BELOW_DB_SCHEDULER}
+ * @param rate calls a second at all instances together, or {@link #FULL_LOAD}
  * @param roundTripMillis added between any two instances, and between an instance and the database; 0 for loopback
  */
 public record Workload(int workers, Pace pace, Calls calls, int rate, int instances, int roundTripMillis) {
@@ -15,8 +16,8 @@ public record Workload(int workers, Pace pace, Calls calls, int rate, int instan
     /** Each caller makes one call after the other. */
     public static final int FULL_LOAD = 0;
 
-    /** Stands for a rate that the run must measure first: 80 % of what db-scheduler finishes at full load. */
-    public static final int BELOW_DB_SCHEDULER = -1;
+    /** So many workers with their own pauses are a full load. */
+    private static final int MANY_WORKERS = 50_000;
 
     private static final int CALLERS = 32;
 
@@ -68,6 +69,29 @@ public record Workload(int workers, Pace pace, Calls calls, int rate, int instan
     /** Whether calls arrive at a fixed rate, however long the system takes for them. */
     public boolean hasRate() {
         return rate != FULL_LOAD;
+    }
+
+    /** Whether the warm-up needs a higher load, because the compilers would rest before they have compiled much. */
+    public boolean needsHurry() {
+        return (hasRate() && pace != Pace.EVERY) || speedUp() > 1;
+    }
+
+    /** By which factor the pauses must shrink to give a full load. */
+    int speedUp() {
+        return pace == Pace.OWN_PAUSE ? Math.max(1, MANY_WORKERS / workers) : 1;
+    }
+
+    /** Whether instances can go on from another workload to this one: only by another rate, or by more workers. */
+    public boolean canFollow(Workload before) {
+        return workers >= before.workers && equals(before.withWorkers(workers).withRate(rate));
+    }
+
+    public String encode() {
+        return JsonMapper.shared().writeValueAsString(this);
+    }
+
+    static Workload decode(String json) {
+        return JsonMapper.shared().readValue(json, Workload.class);
     }
 
     public boolean hasMessages() {
