@@ -123,6 +123,10 @@ public final class FakeCluster {
         delayed = command;
     }
 
+    public void deliverOldestAnswer() {
+        delayedAnswers.remove(0).run();
+    }
+
     /** Delivers the delayed answers, and delays no further ones. */
     public void deliverAnswers() {
         delayed = Void.class;

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.store;
 
 import static dev.dispatch.engine.store.OpenStores.SITES;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
@@ -27,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -55,14 +55,14 @@ final class RelayedRoster implements OutboxRelay.Kind {
                 Map.of(SITES.kind(), this),
                 () -> Instant.ofEpochMilli(now));
         when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
-        when(requests.submit(any(), any(), anyLong())).then(call -> {
-            if (call.<Set<RosterId>>getArgument(0).isEmpty()) {
+        when(requests.submitOnce(any(), anyLong())).then(call -> {
+            ApplyOutbox command =
+                    call.<Map<RosterId, ApplyOutbox>>getArgument(0).get(SITES);
+            if (command == null) {
                 return Map.of();
             }
-            ApplyOutbox command =
-                    call.<Function<RosterId, ApplyOutbox>>getArgument(1).apply(SITES);
             commands.add(command);
-            return Map.of(SITES, command.run(roster));
+            return Map.of(SITES, completedFuture(command.run(roster)));
         });
         save();
     }

@@ -17,6 +17,7 @@ import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,10 +51,7 @@ public final class OutboxRelay implements Relay {
     /** The same for a worker that gets rows often. Each wake-up call reads its applied rows again, until a save deletes them. */
     private static final long EARLY_SAVE_MILLIS = 20;
 
-    /**
-     * How long the relay waits for busy rosters, for each worker of a page. Giving up too early is expensive: the rows count as waiting, so
-     * a pass reads and sends them again.
-     */
+    /** How long the relay waits for busy rosters, for each worker of a page. So it does not send pages too fast. */
     private static final long GRACE_MILLIS_PER_WORKER = 1;
 
     /** What the relay needs of a kind. */
@@ -96,6 +94,7 @@ public final class OutboxRelay implements Relay {
     private final InstantSource clock;
     private final RowChecker checker = new RowChecker();
     private final WorkerBackoff backoff = new WorkerBackoff();
+    private final List<SentRows> late = new ArrayList<>();
 
     private long passStartedAt;
     private boolean isInPass;
@@ -161,12 +160,10 @@ public final class OutboxRelay implements Relay {
             passStartedAt = clock.millis();
             hasPassProgressed = false;
         }
+        collectLate(loaded);
         OutboxPage page = pages.readPass(writable(loaded), backoff);
         Map<WorkerId, WorkerRows> workers = apply(page, loaded, requests);
-        workers.forEach(this::recordTry);
-        // A full mailbox is in no hurry
-        hasPassProgressed |=
-                workers.values().stream().anyMatch(rows -> rows.hasProgressed() && !rows.waitsForMailbox());
+        recordInPass(workers);
         isInPass = page.rest() == Rest.NEXT_PAGE;
         boolean isStuck = isInPass
                 ? backoff.isFull() && workers.values().stream().noneMatch(WorkerRows::hasProgressed)
@@ -181,6 +178,27 @@ public final class OutboxRelay implements Relay {
         return hasPassProgressed ? SAVE_MILLIS : POLL_MILLIS;
     }
 
+    private void collectLate(Map<RosterId, Mark> loaded) {
+        for (Iterator<SentRows> each = late.iterator(); each.hasNext(); ) {
+            SentRows sent = each.next();
+            needsPass = true; // this one may pass its workers by
+            if (sent.collect()) {
+                recordInPass(sent.workers);
+            }
+            if (sent.isSettled(loaded.get(sent.roster))) {
+                backoff.late.removeAll(sent.workers.keySet());
+                each.remove();
+            }
+        }
+    }
+
+    private void recordInPass(Map<WorkerId, WorkerRows> workers) {
+        workers.forEach(this::recordTry);
+        // A full mailbox is in no hurry
+        hasPassProgressed |=
+                workers.values().stream().anyMatch(rows -> rows.hasProgressed() && !rows.waitsForMailbox());
+    }
+
     private Set<RosterId> writable(Map<RosterId, Mark> loaded) {
         return loaded.keySet().stream()
                 .filter(id -> kinds.containsKey(id.kind()) && kind(id).isWritable())
@@ -191,7 +209,7 @@ public final class OutboxRelay implements Relay {
         backoff.record(worker, rows, kind(worker.roster()).maxMessages(), clock.millis());
     }
 
-    /** Returns how far each worker has come. */
+    /** Returns how far each worker has come, unless its answer is late. */
     private Map<WorkerId, WorkerRows> apply(OutboxPage page, Map<RosterId, Mark> loaded, RosterRequests requests) {
         Map<WorkerId, WorkerRows> workers = dueRows(page);
         Map<WorkerId, WorkerRows> rest = new LinkedHashMap<>(workers);
@@ -200,7 +218,9 @@ public final class OutboxRelay implements Relay {
             rest.keySet().removeIf(worker -> !kind(worker.roster()).isWritable());
             applyNextRows(rest, repeats, loaded, requests);
             rest.values().removeIf(rows -> !rows.hasNext());
+            rest.keySet().removeAll(backoff.late);
         }
+        workers.keySet().removeAll(backoff.late);
         return workers;
     }
 
@@ -246,24 +266,26 @@ public final class OutboxRelay implements Relay {
                 previous = row.receipt();
             }
         });
-        Map<RosterId, long[]> answers = requests.submit(
-                changes.keySet(),
-                id -> new ApplyOutbox(
+        Map<RosterId, ApplyOutbox> commands = new TreeMap<>();
+        changes.forEach((id, some) -> commands.put(
+                id,
+                new ApplyOutbox(
                         Objects.requireNonNull(loaded.get(id)),
-                        Objects.requireNonNull(changes.get(id)),
+                        some,
                         kind(id).maxMessages(),
                         now,
-                        kind(id).clusterTime()),
-                GRACE_MILLIS_PER_WORKER * Math.min(workers.size(), PAGE));
-        changes.forEach((id, some) -> {
-            long[] results = answers.get(id); // null if the roster has not answered
-            for (int index = 0; index < some.size(); index++) {
-                WorkerRows rows =
-                        Objects.requireNonNull(workers.get(some.get(index).row().workerId()));
-                rows.record(
-                        results == null
-                                ? ApplyOutbox.Result.WAITING
-                                : ApplyOutbox.Result.values()[(int) results[index]]);
+                        kind(id).clusterTime())));
+        send(commands, workers, requests);
+    }
+
+    private void send(Map<RosterId, ApplyOutbox> commands, Map<WorkerId, WorkerRows> workers, RosterRequests requests) {
+        long graceMillis = GRACE_MILLIS_PER_WORKER * Math.min(workers.size(), PAGE);
+        requests.submitOnce(commands, graceMillis).forEach((id, answer) -> {
+            SentRows sent = new SentRows(id, Objects.requireNonNull(commands.get(id)), workers, answer);
+            if (!sent.collect()) {
+                late.add(sent);
+                backoff.late.addAll(sent.workers.keySet());
+                needsPass = true;
             }
         });
     }

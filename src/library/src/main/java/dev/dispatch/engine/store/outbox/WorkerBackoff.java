@@ -3,7 +3,9 @@ package dev.dispatch.engine.store.outbox;
 import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.WorkerId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Slows the relay down for workers that take few or none of their rows: the mailbox is full, a row is damaged, or the store rejects the
@@ -45,12 +47,18 @@ public final class WorkerBackoff {
 
     private final Map<WorkerId, Try> tries = new HashMap<>();
 
+    /** The workers whose rows a roster has not answered in time. They get no rows, which would only add to its load. */
+    final Set<WorkerId> late = new HashSet<>();
+
     private long passEndedAt;
 
     WorkerBackoff() {}
 
     /** How many rows a worker gets now, if its oldest row has this id. */
     int quota(WorkerId worker, long firstId, long now) {
+        if (late.contains(worker)) {
+            return 0;
+        }
         Try last = tries.get(worker);
         if (last == null) {
             return OutboxRelay.PAGE;
@@ -67,7 +75,7 @@ public final class WorkerBackoff {
 
     boolean isWaiting(WorkerId worker) {
         Try last = tries.get(worker);
-        return last != null && (last.isStalled() || last.quota() < OutboxRelay.PAGE);
+        return late.contains(worker) || (last != null && (last.isStalled() || last.quota() < OutboxRelay.PAGE));
     }
 
     /** Records what a worker has done with its rows. */

@@ -93,19 +93,41 @@ public final class RosterRequests {
     public <R> Map<RosterId, R> submit(
             Collection<RosterId> ids,
             Function<RosterId, EntryProcessor<Integer, Roster, ? extends @Nullable R>> command) {
-        return submit(ids, command, 0);
+        return this.<RosterId, R>ask(ids, id -> new Request<>(id, command.apply(id)))
+                .given();
     }
 
     /**
-     * Submits commands that may take long. No roster counts as late within the first {@code graceMillis}, unless an instance is lost
-     * meanwhile.
+     * Sends commands that the loop never repeats, and waits for them. The caller collects the late answers itself. The
+     * answer of a command that fails is null.
+     *
+     * @param graceMillis no roster counts as late within this time, unless an instance is lost meanwhile
      */
-    public <R> Map<RosterId, R> submit(
-            Collection<RosterId> ids,
-            Function<RosterId, EntryProcessor<Integer, Roster, ? extends @Nullable R>> command,
-            long graceMillis) {
-        return this.<RosterId, R>ask(ids, id -> new Request<>(id, command.apply(id)), graceMillis)
-                .given();
+    public <R> Map<RosterId, CompletableFuture<@Nullable R>> submitOnce(
+            Map<RosterId, ? extends EntryProcessor<Integer, Roster, @Nullable R>> commands, long graceMillis) {
+        Map<RosterId, CompletableFuture<@Nullable R>> answers = new LinkedHashMap<>();
+        BatchScope.run(() -> commands.forEach((id, command) -> answers.put(
+                id,
+                rosters.submit(id, command).toCompletableFuture().handleAsync(this::reportFailure, Runnable::run))));
+        await(new ArrayList<>(answers.values()), graceMillis);
+        isIncomplete |= !answers.values().stream().allMatch(CompletableFuture::isDone);
+        return answers;
+    }
+
+    private <R> @Nullable R reportFailure(@Nullable R answer, @Nullable Throwable failure) {
+        if (failure != null) {
+            failures.handleError(failure);
+        }
+        return answer;
+    }
+
+    /** The rosters of this instance whose late answer to this command the loop has not collected yet. */
+    List<RosterId> lateFor(EntryProcessor<Integer, Roster, ?> command) {
+        return late.isEmpty()
+                ? List.of()
+                : rosters.own().stream()
+                        .filter(id -> late.containsKey(new Request<>(id, command)))
+                        .toList();
     }
 
     void fireAndForget(RosterId id, EntryProcessor<Integer, Roster, ?> command) {
@@ -121,10 +143,6 @@ public final class RosterRequests {
 
     /** Sends all requests before it waits for the first answer. Does not wait for a request that is already late. */
     public <K, R> Answers<K, R> ask(Collection<K> subjects, Function<K, Request<R>> requestOf) {
-        return ask(subjects, requestOf, 0);
-    }
-
-    private <K, R> Answers<K, R> ask(Collection<K> subjects, Function<K, Request<R>> requestOf, long graceMillis) {
         long present = permit.get().since();
         if (present != since) {
             late.clear(); // an instance was lost, so these answers may lack the confirmation of a backup
@@ -145,7 +163,7 @@ public final class RosterRequests {
                 isIncomplete = true;
             }
         }));
-        await(awaited, graceMillis);
+        await(awaited, 0);
         Answers<K, R> answers = new Answers<>(new LinkedHashMap<>(), new LinkedHashSet<>());
         sent.forEach((subject, pending) -> {
             if (pending.answer().isDone()) {
@@ -172,10 +190,22 @@ public final class RosterRequests {
         if (earlier.answer().isDone() || now - earlier.repeatAt() < 0) {
             return new Pending(earlier.answer(), earlier.firstSentAt(), earlier.repeatAt(), now);
         }
-        return new Pending(send(request).answer(), earlier.firstSentAt(), now + 2 * (now - earlier.firstSentAt()), now);
+        return new Pending(
+                either(earlier.answer(), send(request).answer()),
+                earlier.firstSentAt(),
+                now + 2 * (now - earlier.firstSentAt()),
+                now);
+    }
+
+    /** A slow roster answers the earlier request first. Only a failure of the repetition counts. */
+    private static CompletableFuture<?> either(CompletableFuture<?> earlier, CompletableFuture<?> repetition) {
+        CompletableFuture<@Nullable Object> first = repetition.thenApplyAsync(answer -> answer, Runnable::run);
+        var unused = earlier.thenAcceptAsync(first::complete, Runnable::run);
+        return first;
     }
 
     private void await(List<CompletableFuture<?>> answers, long graceMillis) {
+        long grantedSince = permit.get().since();
         long graceEndsAt = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(graceMillis);
         while (!answers.isEmpty()) {
             try {
@@ -189,7 +219,7 @@ public final class RosterRequests {
             }
             // The loss of an instance ends the grace, because turns and calls then need this thread to compare rosters
             boolean hasGrace =
-                    nanoTime.getAsLong() - graceEndsAt < 0 && permit.get().isGrantedSince(since);
+                    nanoTime.getAsLong() - graceEndsAt < 0 && permit.get().isGrantedSince(grantedSince);
             if (!answers.removeIf(CompletableFuture::isDone) && !hasGrace) {
                 return;
             }

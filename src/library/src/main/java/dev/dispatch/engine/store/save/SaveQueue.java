@@ -45,6 +45,7 @@ final class SaveQueue {
     boolean flush(Permit permit) {
         Set<RosterId> ids = new TreeSet<>(waiting);
         waiting.removeAll(ids);
+        ids.addAll(requests.lateFor(new SaveCommand.TakeCheckpoint(List.of())));
         ids.removeIf(id -> !rosters.hasKind(id.kind())); // a review saves a new kind, once the loop serves it
         boolean isSaved = commit.save(ids, permit);
         if (!isSaved) {

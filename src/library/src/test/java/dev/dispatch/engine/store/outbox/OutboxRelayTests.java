@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store.outbox;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
@@ -20,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,12 +39,11 @@ class OutboxRelayTests {
         roster.compare(Mark.NONE, stored, 0);
         RosterRequests requests = mock();
         when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
-        when(requests.submit(any(), any(), anyLong())).then(call -> {
+        when(requests.submitOnce(any(), anyLong())).then(call -> {
             isWritable = staysWritable;
-            Function<RosterId, ApplyOutbox> command = call.getArgument(1);
-            return call.<Set<RosterId>>getArgument(0).isEmpty()
-                    ? Map.of()
-                    : Map.of(ROSTER, command.apply(ROSTER).run(roster));
+            ApplyOutbox command =
+                    call.<Map<RosterId, ApplyOutbox>>getArgument(0).get(ROSTER);
+            return command == null ? Map.of() : Map.of(ROSTER, completedFuture(command.run(roster)));
         });
         OutboxRelay.Kind kind = mock();
         when(kind.reserve(anyLong())).thenReturn(true);
@@ -61,6 +61,7 @@ class OutboxRelayTests {
     @CsvSource({"30, 30", "900, 500"})
     void rostersGetMoreTimeForALargerPageUpToALimit(int workers, long graceMillis) {
         RosterRequests requests = mock();
+        when(requests.submitOnce(any(), anyLong())).thenReturn(Map.of(ROSTER, new CompletableFuture<>()));
         when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
         OutboxRelay.Kind kind = mock();
         when(kind.reserve(anyLong())).thenReturn(true);
@@ -71,7 +72,7 @@ class OutboxRelayTests {
 
         relay(page, kind).continuePass(Map.of(ROSTER, Mark.NONE), requests);
 
-        verify(requests).submit(any(), any(), eq(graceMillis));
+        verify(requests).submitOnce(any(), eq(graceMillis));
     }
 
     private static OutboxRelay relay(List<PendingRow> page, OutboxRelay.Kind kind) {

@@ -3,6 +3,7 @@ package dev.dispatch.engine.store.save;
 import static dev.dispatch.engine.cluster.FakeCluster.ROSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.clearInvocations;
 import static org.mockito.Mockito.mock;
@@ -13,10 +14,15 @@ import static org.mockito.Mockito.when;
 import dev.dispatch.engine.cluster.FakeCluster;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.store.SimulatedRows;
 import dev.dispatch.engine.store.SimulatedTable;
+import dev.dispatch.engine.store.outbox.ApplyOutbox;
+import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.RosterQuery;
@@ -25,12 +31,14 @@ import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.grid.store.StoreLoop;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,19 +54,8 @@ class CommitLoopTests {
     private final CommitStatus status =
             new CommitStatus(Meters.NONE, DispatchProperties.Acknowledge.PREFER_STORED, cluster::nanos);
     private final Relay relay = mock();
-    private final CommitLoop loop = new CommitLoop(
-            table(),
-            relay,
-            new CommitContext(
-                    cluster.instances,
-                    cluster.acknowledgments,
-                    FakeCluster.unlimitedHeap(),
-                    CrashCheck.NONE,
-                    targets -> {}),
-            status,
-            ReflectionUtils::rethrowRuntimeException,
-            () -> Instant.ofEpochMilli(cluster.millis),
-            cluster::nanos);
+    private final InstantSource clock = () -> Instant.ofEpochMilli(cluster.millis);
+    private CommitLoop loop = loop(relay);
 
     private boolean readsFail;
     private boolean writesFail;
@@ -66,7 +63,6 @@ class CommitLoopTests {
     @BeforeEach
     void load() {
         when(relay.untilPass()).thenReturn(1_000L);
-        loop.serve(Map.of(ROSTER.kind(), cluster.rosters));
         review();
         clearInvocations(relay);
     }
@@ -87,6 +83,67 @@ class CommitLoopTests {
         review();
         assertThat(status.outage()).isNull();
         assertThat(rows.workers).containsOnlyKeys("Ada");
+    }
+
+    @Test
+    void nextStepSavesALateCheckpointWithoutAReview() {
+        cluster.delayAnswersTo(SaveCommand.TakeCheckpoint.class);
+        review();
+        enlist("Ada");
+        loop.requestSave(ROSTER.kind(), ROSTER.key());
+        loop.step(false);
+
+        cluster.deliverAnswers();
+        loop.step(false);
+
+        assertThat(rows.workers).containsOnlyKeys("Ada");
+    }
+
+    @Test
+    void rowWithALateAnswerIsSentOnceAndDelaysNoOtherRow() {
+        useRealRelay();
+        cluster.delayAnswersTo(ApplyOutbox.class);
+        commitRow("Ada");
+        cluster.delayAnswersTo(SaveCommand.TakeCheckpoint.class);
+        review();
+
+        commitRow("Bob");
+        assertThat(cluster.roster().find("Bob")).isNotNull();
+        cluster.deliverOldestAnswer();
+        review();
+        cluster.deliverAnswers();
+        review();
+        review();
+
+        assertThat(sentNames()).containsOnlyOnce("Ada");
+        assertThat(rows.outbox).isEmpty();
+    }
+
+    @Test
+    void laterRowsOfAWorkerFollowAfterASaveEvenIfAnAnswerNeverComes() {
+        useRealRelay();
+        cluster.delayAnswersTo(ApplyOutbox.class);
+        commitRow("Ada");
+        commitRow("Ada");
+
+        review();
+        review();
+
+        assertThat(sentNames()).containsExactly("Ada", "Ada");
+        assertThat(rows.outbox).isEmpty();
+    }
+
+    @Test
+    void rowIsSentAgainIfItsLateAnswerRefusesIt() {
+        OutboxRelay.Kind kind = useRealRelay();
+        when(kind.reserve(anyLong())).thenReturn(false, true);
+        cluster.delayAnswersTo(ApplyOutbox.class);
+        commitRow("Ada");
+
+        cluster.deliverAnswers();
+        review();
+
+        assertThat(cluster.roster().find("Ada")).isNotNull();
     }
 
     @Test
@@ -271,6 +328,44 @@ class CommitLoopTests {
         return marks.getValue();
     }
 
+    private CommitLoop loop(Relay outbox) {
+        CommitContext context = new CommitContext(
+                cluster.instances,
+                cluster.acknowledgments,
+                FakeCluster.unlimitedHeap(),
+                CrashCheck.NONE,
+                targets -> {});
+        CommitLoop created = new CommitLoop(
+                table(), outbox, context, status, ReflectionUtils::rethrowRuntimeException, clock, cluster::nanos);
+        created.serve(Map.of(ROSTER.kind(), cluster.rosters));
+        return created;
+    }
+
+    private OutboxRelay.Kind useRealRelay() {
+        OutboxRelay.Kind kind = mock();
+        when(kind.isWritable()).thenReturn(true);
+        when(kind.reserve(anyLong())).thenReturn(true);
+        loop = loop(table().relay(Map.of(ROSTER.kind(), kind), clock));
+        review();
+        return kind;
+    }
+
+    /** Enlists a worker by the outbox, and takes the step of its wake-up call. */
+    private void commitRow(String name) {
+        NewWorker worker = new NewWorker(name, new byte[] {'1'}, Deadline.planned(0, 1));
+        OutboxRow row = new OutboxRow(rows.nextOutboxId(), ROSTER, OutboxRow.Operation.ENLIST, 1, name, worker, null);
+        rows.outbox.put(row.id(), row);
+        loop.requestRelay(List.of(row.workerId()));
+        loop.step(false);
+    }
+
+    private Stream<String> sentNames() {
+        return cluster.received.stream()
+                .filter(ApplyOutbox.class::isInstance)
+                .flatMap(command -> ((ApplyOutbox) command).changes().stream())
+                .map(change -> change.row().receipt().name());
+    }
+
     private void makePassDue() {
         when(relay.untilPass()).thenReturn(0L);
     }
@@ -290,7 +385,7 @@ class CommitLoopTests {
         }
     }
 
-    private FencedTable table() {
+    private SimulatedTable table() {
         SimulatedRows.Connection connection = new SimulatedRows.Connection() {
             @Override
             public <T> T read(Function<SimulatedRows, T> transaction) {

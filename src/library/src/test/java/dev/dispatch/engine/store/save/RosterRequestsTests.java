@@ -45,8 +45,9 @@ class RosterRequestsTests {
     void commandWithMuchWorkIsWaitedForLonger() {
         requests.beginStep();
 
-        assertThat(requests.submit(List.of(ROSTER), id -> new SaveCommand.Summarize(), 500))
-                .isEmpty();
+        assertThat(requests.submitOnce(Map.of(ROSTER, new SaveCommand.Summarize()), 500)
+                        .get(ROSTER))
+                .isNotDone();
         assertThat(cluster.millis).isEqualTo(500);
     }
 
@@ -55,8 +56,9 @@ class RosterRequestsTests {
         cluster.duringWait = () -> cluster.permit = Permit.PENDING;
         requests.beginStep();
 
-        assertThat(requests.submit(List.of(ROSTER), id -> new SaveCommand.Summarize(), 500))
-                .isEmpty();
+        assertThat(requests.submitOnce(Map.of(ROSTER, new SaveCommand.Summarize()), 500)
+                        .get(ROSTER))
+                .isNotDone();
         assertThat(cluster.millis).isEqualTo(100);
     }
 
@@ -103,6 +105,16 @@ class RosterRequestsTests {
         }
 
         assertThat(sentAt).containsExactly(0L, 1_000L, 3_000L, 9_000L);
+    }
+
+    @Test
+    void firstAnswerCountsAfterItsRequestWasRepeated() {
+        askAt(0);
+        askAt(1_000);
+
+        cluster.deliverOldestAnswer();
+
+        assertThat(askAt(1_100)).isTrue();
     }
 
     /** Begins a step, and returns whether the roster's answer is there. */

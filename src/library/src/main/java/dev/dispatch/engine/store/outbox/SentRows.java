@@ -1,0 +1,64 @@
+package dev.dispatch.engine.store.outbox;
+
+import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.store.outbox.ApplyOutbox.Result;
+import dev.dispatch.grid.roster.RosterId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The rows of one {@link ApplyOutbox}, until their workers have the answer. Not thread-safe. */
+final class SentRows {
+
+    final RosterId roster;
+    final Map<WorkerId, WorkerRows> workers = new LinkedHashMap<>();
+
+    private final Mark from;
+    private final List<WorkerId> workerOfRow;
+    private final CompletableFuture<long @Nullable []> answer;
+    private boolean isCollected;
+
+    SentRows(
+            RosterId roster,
+            ApplyOutbox command,
+            Map<WorkerId, WorkerRows> page,
+            CompletableFuture<long @Nullable []> answer) {
+        this.roster = roster;
+        this.from = command.from();
+        this.workerOfRow = command.changes().stream()
+                .map(change -> change.row().workerId())
+                .toList();
+        this.answer = answer;
+        workerOfRow.forEach(worker -> workers.put(worker, Objects.requireNonNull(page.get(worker))));
+    }
+
+    /** Passes the answer to the workers. Returns false if it has not arrived, or was collected before. */
+    boolean collect() {
+        if (isCollected || !answer.isDone()) {
+            return false;
+        }
+        long[] results = answer.join();
+        for (int row = 0; row < workerOfRow.size(); row++) {
+            Objects.requireNonNull(workers.get(workerOfRow.get(row)))
+                    .record(results == null ? Result.WAITING : Result.values()[(int) results[row]]);
+        }
+        isCollected = true;
+        return true;
+    }
+
+    /**
+     * Whether reading these workers again would repeat no work: a save has deleted the applied rows, or there are none.
+     *
+     * @param stored the present mark of the roster; null if this instance cannot use the roster now
+     */
+    boolean isSettled(@Nullable Mark stored) {
+        if (stored == null) {
+            return isCollected;
+        }
+        return !stored.equals(from) || (isCollected && workers.values().stream().noneMatch(WorkerRows::hasProgressed));
+    }
+}
