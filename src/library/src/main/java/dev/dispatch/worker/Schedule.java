@@ -55,7 +55,9 @@ public final class Schedule {
     }
 
     /**
-     * The first turn at once, and then one in each interval. The second turn can come up to half a second early.
+     * The first turn at once, and then one in each interval. The second turn can be due up to half a second sooner, so
+     * that many workers share their deadlines. {@link Workers#enlist(java.util.Map)} spreads the first turns over the
+     * interval.
      *
      * @throws IllegalArgumentException if the interval is shorter than 1 ms
      */

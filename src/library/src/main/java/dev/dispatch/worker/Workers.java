@@ -167,6 +167,9 @@ public interface Workers<S> {
      */
     boolean resume(String name);
 
-    /** Removes a worker, and returns false if there is none of this name. Its waiting messages become dead letters. */
+    /**
+     * Removes a worker, and returns false if there is none of this name. Its waiting messages become dead letters. A
+     * running attempt is interrupted, and its result is dropped. A new worker of this name waits until that attempt ends.
+     */
     boolean terminate(String name);
 }
