@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,10 @@ public final class Bench implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (options.isRedraw()) {
+            drawCharts();
+            return 0;
+        }
         List<Scenario> scenarios = options.scenarios();
         List<String> peers = options.peers();
         int repeat = options.repeat(scenarios.get(0).defaultRepeat());
@@ -112,10 +117,25 @@ public final class Bench implements Callable<Integer> {
         }
         progress.accept(MarkdownReport.of(environment, sections));
         progress.accept("wrote " + output.resolve("results.md"));
+        drawCharts();
         boolean complete = sections.stream()
                 .flatMap(section -> section.rows().stream())
                 .noneMatch(row -> row.measurements().values().isEmpty());
         return complete ? 0 : 1;
+    }
+
+    private void drawCharts() throws IOException {
+        Path results = options.output().resolve("results.md");
+        if (!Files.exists(results)) {
+            throw new UsageException("%s does not exist; name its folder with --output".formatted(results));
+        }
+        String report = Files.readString(results);
+        for (Chart chart : Chart.ALL) {
+            Optional<String> svg = chart.draw(report);
+            if (svg.isPresent()) {
+                log("wrote " + Files.writeString(results.resolveSibling(chart.scenario() + ".svg"), svg.get()));
+            }
+        }
     }
 
     /** Runs the command that builds a checkout, and shows its output. */

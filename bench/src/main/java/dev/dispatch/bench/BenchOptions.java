@@ -25,7 +25,7 @@ final class BenchOptions {
             arity = "0..*",
             paramLabel = "SCENARIO",
             description =
-                    "Scenarios to run: start, idle, steady, create, failover, store, read or live; default: all of these. Or workers, footprint, faults, restart or rolling; one row of rolling is rolling-upgrade, rolling-restart or rolling-drain.")
+                    "Scenarios to run: start, idle, steady, create, failover, store, read or live; default: all of these. Or workers, hero-growth, footprint, faults, restart or rolling; one row of rolling is rolling-upgrade, rolling-restart or rolling-drain.")
     private List<String> names = new ArrayList<>();
 
     @Option(
@@ -56,7 +56,7 @@ final class BenchOptions {
     @Option(
             names = "--window",
             description =
-                    "Length of a measurement; default: 30s; 3s in footprint. Warm-ups scale with it, except in workers.")
+                    "Length of a measurement; default: 30s; 3s in footprint. Warm-ups scale with it, except those that --warm-up limits.")
     private @Nullable Duration window;
 
     @Option(
@@ -87,8 +87,11 @@ final class BenchOptions {
             names = "--output",
             paramLabel = "FOLDER",
             defaultValue = "bench/target/results",
-            description = "Folder for results.md and logs; default: ${DEFAULT-VALUE}.")
+            description = "Folder for results.md, charts and logs; default: ${DEFAULT-VALUE}.")
     private Path output = Path.of("bench/target/results");
+
+    @Option(names = "--redraw", description = "Measure nothing, and draw the charts of the results.md in --output.")
+    private boolean isRedraw;
 
     static Duration duration(String text) {
         Matcher duration = DURATION.matcher(text);
@@ -149,6 +152,10 @@ final class BenchOptions {
 
     WorkerOptions workers() {
         return workers;
+    }
+
+    boolean isRedraw() {
+        return isRedraw;
     }
 
     long seed() {

@@ -11,6 +11,13 @@ import java.util.Locale;
  */
 record Column(String key, String title, int decimals) {
 
+    static final Column TURNS = new Column("turns", "turns/s", 0);
+    static final Column LATE = new Column("p50", "late p50 ms", 1);
+    static final Column JVMS = new Column("cores", "cores of the JVMs", 3);
+    static final Column BUSIEST = new Column("busiest", "cores of the busiest JVM", 3);
+    static final Column DATABASE = new Column("database", "cores of the database", 3);
+    static final Column COMPILERS = new Column("compilers", "cores of compilers, not included", 3);
+
     String format(double value) {
         return String.format(Locale.ROOT, "%,." + decimals + "f", value);
     }

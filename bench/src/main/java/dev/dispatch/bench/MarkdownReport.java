@@ -4,10 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Formats the results as Markdown. */
 final class MarkdownReport {
+    static final String MISSING = "–";
+
     private MarkdownReport() {}
 
     static String of(Map<String, String> environment, List<ReportSection> sections) {
@@ -16,6 +19,24 @@ final class MarkdownReport {
         lines.addAll(List.of("", "Each value is the median of its windows or runs."));
         sections.forEach(section -> lines.addAll(lines(section)));
         return String.join("\n", lines) + "\n";
+    }
+
+    /** Reads the table of a scenario from a report. Each row has its cells by the titles of their columns. */
+    static List<Map<String, String>> rows(String report, String scenario) {
+        List<List<String>> table = report.lines()
+                .dropWhile(line -> !line.equals("## " + scenario))
+                .dropWhile(line -> !line.startsWith("|"))
+                .takeWhile(line -> line.startsWith("|"))
+                .map(line -> Stream.of(line.substring(1).split("\\|"))
+                        .map(String::strip)
+                        .toList())
+                .toList();
+        return table.stream()
+                .skip(2)
+                .map(cells -> IntStream.range(0, cells.size())
+                        .boxed()
+                        .collect(Collectors.toMap(table.get(0)::get, cells::get)))
+                .toList();
     }
 
     private static List<String> lines(ReportSection section) {
@@ -47,7 +68,7 @@ final class MarkdownReport {
         Map<String, Double> measurements = row.measurements().values();
         for (Column column : section.columns()) {
             Double value = measurements.get(column.key());
-            cells.add(value == null ? "–" : column.format(value));
+            cells.add(value == null ? MISSING : column.format(value));
         }
         if (withNote) {
             cells.add(row.note().replace("|", "/").replaceAll("\\s+", " "));

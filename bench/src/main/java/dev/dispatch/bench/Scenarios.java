@@ -24,6 +24,7 @@ final class Scenarios {
 
     /** Those that run only if they are named. */
     private static final List<Scenario> SPECIAL = List.of(
+            new GrowthScenario(),
             new FaultScenario(),
             new FootprintScenario(),
             new RestartScenario(),

@@ -5,6 +5,7 @@ import static dev.dispatch.bench.workers.Workload.Pace.EVERY;
 import static dev.dispatch.bench.workers.Workload.Pace.ONCE;
 import static dev.dispatch.bench.workers.Workload.Pace.OWN_PAUSE;
 
+import dev.dispatch.bench.cluster.Cluster;
 import dev.dispatch.bench.workers.Workload;
 import dev.dispatch.bench.workers.Workload.Calls;
 import java.util.List;
@@ -36,6 +37,7 @@ record Shape(
             "Each instance and the database have a host of their own. One direction between two hosts takes the whole delay."
                     + " Times count from the time at which a call was due. The cores do not include the programs that delay packets.";
 
+    private static final Workload PAUSES = new Workload(50_000, OWN_PAUSE);
     private static final Workload JOBS = new Workload(0, ONCE, Calls.ENLIST).withRate(100);
     private static final Workload CALLS = new Workload(10_000, ASLEEP, Calls.CALL).withRate(100);
 
@@ -45,7 +47,8 @@ record Shape(
                     "Each worker chooses its next pause.",
                     DURABLE_PEERS,
                     TURNS,
-                    new Workload(1_000, OWN_PAUSE)),
+                    PAUSES.withWorkers(5_000),
+                    PAUSES),
             withStore(
                     "one-time",
                     "Callers enlist workers that finish in their first turn. " + PEAK_AND_RATE,
@@ -61,12 +64,6 @@ record Shape(
                     TURNS_AND_CALLS,
                     new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT),
                     new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT).withRate(300)),
-            withStore(
-                    "now-and-then",
-                    "Ten workers are enlisted each second, and each finishes in its first turn. Lateness counts from the time at which the call was due.",
-                    ONE_TIME_PEERS,
-                    "turns p50 p99 latest callP50 failed",
-                    new Workload(0, ONCE, Calls.ENLIST).withRate(10)),
             withStore(
                     "rest", "No turn is due.", DURABLE_PEERS, "cores database compilers", new Workload(1_000, ASLEEP)),
             inMemory(
@@ -127,11 +124,13 @@ record Shape(
                     CALLS.withRoundTrip(5)),
             withStore(
                     "growth",
-                    "The same load on 1, 2, 3 and 5 instances. A handled message counts as a turn.",
+                    "1, 2, 3 and 5 instances take a fixed load. Then turns wait, and more are due than the limit of each instance allows. A single instance keeps no backups.",
                     "dispatch",
-                    "turns cpu cores database compilers p99 callP50 failed",
-                    Stream.of(new Workload(100_000, EVERY), CALLS.withRate(200))
-                            .flatMap(workload -> Stream.of(1, 2, 3, 5).map(workload::withInstances))
+                    TURNS + " busiest",
+                    Cluster.SIZES.stream()
+                            .map(PAUSES::withInstances)
+                            .flatMap(fixed ->
+                                    Stream.of(fixed, fixed.withWorkers(80_000).withWait(100)))
                             .toArray(Workload[]::new)),
             inMemory(
                     "heap-asleep",

@@ -7,9 +7,6 @@ import dev.dispatch.bench.cluster.Http;
 import dev.dispatch.bench.cluster.Node;
 import dev.dispatch.bench.cluster.PeerSystem;
 import dev.dispatch.bench.cluster.SystemUnderTest;
-import dev.dispatch.bench.cluster.Wait;
-import dev.dispatch.bench.cluster.Window;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -21,31 +18,23 @@ import java.util.stream.Stream;
 final class SteadyScenario extends Scenario {
     // With fewer heroes, other heap growth dominates
     private static final long MIN_HEROES_FOR_BYTES = 10_000;
-    // In the first minutes the JIT compilers use more than the turns of few heroes, but little beside those of many
-    private static final Duration WARM_UP_FEW_HEROES = Duration.ofMinutes(2);
-    private static final Duration WARM_UP = Duration.ofSeconds(40);
-    private static final long MANY_HEROES = 100_000;
     private static final double MEGABYTE = 1024 * 1024;
 
     SteadyScenario() {
         super(
                 "steady",
                 "Three processes, immortal heroes, a turn every 4 s; the same work for every system.",
-                List.of(
-                        new Column("turns", "turns/s", 0),
-                        new Column("share", "share of those due", 3),
-                        new Column("cores", "cores", 2),
-                        new Column("cpu", "CPU µs per turn", 1),
-                        new Column("p50", "late p50 ms", 0),
-                        new Column("p99", "late p99 ms", 0),
-                        new Column("latest", "latest ms", 0),
-                        new Column("rss", "resident MB per process", 0),
-                        new Column("heap", "heap after GC MB per process", 0),
-                        new Column("bytes", "heap bytes per hero", 0),
-                        new Column("creation", "creation s", 1),
-                        new Column("termination", "termination s", 1)),
-                "Measured two minutes after the last creation, or 40 seconds after it from 100,000 heroes on: the JIT"
-                        + " compilers are busy for minutes. These times are for windows of 30 s, and scale with the window.",
+                Stream.concat(
+                                WarmTurns.COLUMNS.stream(),
+                                Stream.of(
+                                        new Column("rss", "resident MB per process", 0),
+                                        new Column("heap", "heap after GC MB per process", 0),
+                                        new Column("bytes", "heap bytes per hero", 0),
+                                        new Column("creation", "creation s", 1),
+                                        new Column("termination", "termination s", 1)))
+                        .toList(),
+                WarmUp.RULE,
+                "A system keeps up if its share is 1 and it leaves cores free. Lateness is not compared, because the metric of a center omits the queue and the execution.",
                 "Cores and CPU: sum of the three processes. Resident memory and heap: the largest process.",
                 "Heap bytes per hero: growth of all three heaps after full collections, divided by the heroes; for Dispatch"
                         + " this includes one backup of each hero.",
@@ -60,9 +49,10 @@ final class SteadyScenario extends Scenario {
         List<Row> rows = new ArrayList<>();
         for (Size size : context.sizes(List.of(Size.TWENTY_THOUSAND, Size.TWO_HUNDRED_THOUSAND, Size.ONE_MILLION))) {
             Stream.concat(
-                            Stream.of(context.immortalCenters()),
+                            Stream.of(context.immortalCenters().measurable()),
                             context.peers(PeerSystem.NAMES).stream()
-                                    .map(name -> PeerSystem.of(name, context.peerOptions())))
+                                    .map(name -> PeerSystem.of(
+                                            name, context.peerOptions().measurable())))
                     .forEach(system -> {
                         Map<String, String> labels = Row.labels("heroes", size, "contestant", system.name());
                         rows.add(context.attempt(labels, () -> row(context, system, size, labels)));
@@ -78,8 +68,7 @@ final class SteadyScenario extends Scenario {
             context.log("%s: %,d heroes of %s after %.1f s"
                     .formatted(system.name(), creation.created(), size, creation.seconds()));
             creation.requireComplete();
-            Wait.sleep(context.scaled(size.heroes() < MANY_HEROES ? WARM_UP_FEW_HEROES : WARM_UP));
-            Row row = context.repeat(labels, () -> measurements(cluster.measure(context.window()), size));
+            Row row = new WarmTurns(context, cluster, size).row(labels);
             LongSummaryStatistics resident =
                     cluster.nodes().stream().mapToLong(Node::residentBytes).summaryStatistics();
             LongSummaryStatistics heaps = heaps(cluster).summaryStatistics();
@@ -102,18 +91,5 @@ final class SteadyScenario extends Scenario {
 
     private static LongStream heaps(Cluster cluster) {
         return cluster.nodes().stream().mapToLong(Node::heapBytesAfterFullGc);
-    }
-
-    /** The measurements of a window. */
-    private static Measurements measurements(Window window, Size size) {
-        double due = size.heroes() / (double) Cluster.TURN_INTERVAL.toSeconds();
-        return new Measurements()
-                .with("turns", window.turnsPerSecond())
-                .with("share", window.turnsPerSecond() / due)
-                .with("cores", window.cores())
-                .with("cpu", window.cpuMicrosPerTurn())
-                .with("p50", window.latenessMillis(0.5))
-                .with("p99", window.latenessMillis(0.99))
-                .with("latest", window.maxLatenessMillis());
     }
 }

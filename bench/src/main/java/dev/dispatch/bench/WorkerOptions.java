@@ -41,7 +41,10 @@ final class WorkerOptions {
             description = "Length of the cold window of workers, which begins with the load; default: 30s.")
     private Duration cold = Duration.ofSeconds(30);
 
-    @Option(names = "--warm-up", description = "Longest wait for the JIT compilers to rest, at each load; default: 6m.")
+    @Option(
+            names = "--warm-up",
+            description =
+                    "Longest wait for the JIT compilers to rest, at each load of workers, steady and hero-growth; default: 6m.")
     private Duration warmUp = Duration.ofMinutes(6);
 
     @Option(

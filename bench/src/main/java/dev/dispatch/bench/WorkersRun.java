@@ -138,6 +138,18 @@ record WorkersRun(BenchContext context, Shape shape, List<Workload> workloads, P
 
     private Map<String, String> labels(Workload workload, String phase) {
         String guarantee = peer.guarantee(shape.hasStore());
-        return Row.labels("workers", workload, "system", peer, "build", build, "guarantee", guarantee, "phase", phase);
+        return Row.labels(
+                "workers",
+                workload,
+                "instances",
+                workload.instances(),
+                "system",
+                peer,
+                "build",
+                build,
+                "guarantee",
+                guarantee,
+                "phase",
+                phase);
     }
 }

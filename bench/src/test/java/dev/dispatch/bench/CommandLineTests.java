@@ -33,6 +33,7 @@ class CommandLineTests {
         "workers --shapes=every:4, has no workload 4",
         "workers --rate=-1, must be at least 0",
         "workers --warm-up=long, is no duration",
+        "--redraw --output=nowhere, does not exist",
         "--window=soon, is no duration",
         "--nonsense, --nonsense",
     })

@@ -36,6 +36,27 @@ class ReportTests {
     }
 
     @Test
+    void chartScalesBarsByTheValuesOfTheReport() {
+        String report = MarkdownReport.of(Map.of(), sections);
+        List<Column> columns = sections.get(0).columns();
+
+        assertThat(new Chart("steady", "heroes", "contestant", columns)
+                        .draw(report)
+                        .orElseThrow())
+                .containsSubsequence(
+                        ">dispatch<",
+                        "width=\"53.8\"",
+                        ">10.0<",
+                        ">pekko<",
+                        "width=\"269.0\"",
+                        ">50.0<",
+                        ">scheduler<",
+                        "width=\"0.0\"");
+        assertThat(new Chart("other", "heroes", "contestant", columns).draw(report))
+                .isEmpty();
+    }
+
+    @Test
     void mediansIgnoreRunsWithoutValue() {
         Measurements medians = Measurements.medians(List.of(
                 new Measurements().with("a", 1.0).with("b", 4.0),

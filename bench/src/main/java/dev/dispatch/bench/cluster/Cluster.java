@@ -11,6 +11,9 @@ public final class Cluster implements AutoCloseable {
     /** The usual number of processes. */
     public static final int NODES = 3;
 
+    /** The numbers of processes that show whether another one adds capacity. */
+    public static final List<Integer> SIZES = List.of(1, 2, 3, 5);
+
     /** The time between two turns of a hero, in every system under test. */
     public static final Duration TURN_INTERVAL = Duration.ofSeconds(4);
 

@@ -2,6 +2,7 @@ package dev.dispatch.bench.cluster;
 
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,10 +13,15 @@ import java.util.Map;
  * @param project the root folder of Dispatch
  * @param jvmOptions of each center
  * @param settings environment variables of each center
+ * @param count the number of centers
  */
-public record DispatchCenters(Path project, JvmOptions jvmOptions, Map<String, String> settings)
+public record DispatchCenters(Path project, JvmOptions jvmOptions, Map<String, String> settings, int count)
         implements SystemUnderTest {
-    private static final List<String> CITIES = List.of("Gotham", "Metropolis", "Capitol");
+    private static final List<String> CITIES = List.of("Gotham", "Metropolis", "Capitol", "Smallville", "Atlantis");
+
+    public DispatchCenters(Path project, JvmOptions jvmOptions, Map<String, String> settings) {
+        this(project, jvmOptions, settings, Cluster.NODES);
+    }
 
     /** Centers with the default rules. */
     public static DispatchCenters ofMortalHeroes(Path project, JvmOptions jvmOptions) {
@@ -31,7 +37,21 @@ public record DispatchCenters(Path project, JvmOptions jvmOptions, Map<String, S
     public DispatchCenters with(Map<String, String> more) {
         Map<String, String> all = new HashMap<>(settings);
         all.putAll(more);
-        return new DispatchCenters(project, jvmOptions, all);
+        return new DispatchCenters(project, jvmOptions, all, count);
+    }
+
+    public DispatchCenters withCount(int centers) {
+        return new DispatchCenters(project, jvmOptions, settings, centers);
+    }
+
+    /** The same with {@link JvmOptions#measurable}. */
+    public DispatchCenters measurable() {
+        return new DispatchCenters(project, jvmOptions.measurable(), settings, count);
+    }
+
+    @Override
+    public List<Machine> machines() {
+        return Collections.nCopies(count, Machine.LOOPBACK);
     }
 
     /** The city of a center. */
@@ -72,7 +92,7 @@ public record DispatchCenters(Path project, JvmOptions jvmOptions, Map<String, S
     @Override
     public boolean isReady(Http http, Node node) {
         return http.isOk(node.uri("/actuator/health/readiness"))
-                && http.json(node.uri("/api/centers")).size() == Cluster.NODES;
+                && http.json(node.uri("/api/centers")).size() == count;
     }
 
     @Override

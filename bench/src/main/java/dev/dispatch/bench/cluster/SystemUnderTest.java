@@ -1,7 +1,6 @@
 package dev.dispatch.bench.cluster;
 
 import java.net.http.HttpRequest;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -12,9 +11,7 @@ public sealed interface SystemUnderTest permits DispatchCenters, PeerSystem {
     String name();
 
     /** The machine of each process. */
-    default List<Machine> machines() {
-        return Collections.nCopies(Cluster.NODES, Machine.LOOPBACK);
-    }
+    List<Machine> machines();
 
     /** The command that starts one process of the cluster. */
     ProcessBuilder process(int node);

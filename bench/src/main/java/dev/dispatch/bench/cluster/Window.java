@@ -33,16 +33,6 @@ public record Window(Snapshot from, Snapshot to) {
         return coresByProcess().stream().mapToDouble(Double::doubleValue).sum();
     }
 
-    /** The processor time of all processes divided by the turns. */
-    public double cpuMicrosPerTurn() {
-        return cores() / turnsPerSecond() * 1e6;
-    }
-
-    /** A quantile of the lateness of all turns. */
-    public double latenessMillis(double q) {
-        return growth().histogram(LATENESS).quantile(q, knownMax()) * 1e3;
-    }
-
     /** The maximum lateness of a turn; an upper bound if only its bucket is known. */
     public double maxLatenessMillis() {
         return growth().histogram(LATENESS).max(knownMax()) * 1e3;

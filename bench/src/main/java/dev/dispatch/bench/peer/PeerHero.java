@@ -31,11 +31,6 @@ public final class PeerHero {
         }
     }
 
-    /** The number of turns taken. */
-    public int turns() {
-        return won + lost + rests;
-    }
-
     /** Returns the state for {@link #restore}. */
     public int[] save() {
         return new int[] {health, won, lost, rests};

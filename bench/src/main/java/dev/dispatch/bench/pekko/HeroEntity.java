@@ -4,7 +4,6 @@ import dev.dispatch.bench.peer.PeerHero;
 import dev.dispatch.bench.peer.TurnMetrics;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -23,18 +22,15 @@ final class HeroEntity {
     }
 
     private final PeerHero hero = new PeerHero();
-    private final long enlistedAt = System.nanoTime();
-    private final long interval;
     private final TurnMetrics metrics;
 
-    private HeroEntity(Duration interval, TurnMetrics metrics) {
-        this.interval = interval.toNanos();
+    private HeroEntity(TurnMetrics metrics) {
         this.metrics = metrics;
     }
 
     static Behavior<Command> create(Duration interval, TurnMetrics metrics) {
         return Behaviors.withTimers(timers -> {
-            HeroEntity entity = new HeroEntity(interval, metrics);
+            HeroEntity entity = new HeroEntity(metrics);
             timers.startTimerAtFixedRate(TakeTurn.INSTANCE, interval);
             return Behaviors.receiveMessage(entity::on);
         });
@@ -50,8 +46,7 @@ final class HeroEntity {
     }
 
     private void takeTurn() {
-        long late = System.nanoTime() - enlistedAt - interval * (hero.turns() + 1);
         hero.takeTurn(ThreadLocalRandom.current());
-        metrics.record(TimeUnit.NANOSECONDS.toMillis(late));
+        metrics.countTurn();
     }
 }

@@ -31,18 +31,14 @@ final class HeroTask
 
     private final PeerHero hero = new PeerHero();
     private String name = "";
-    private long enlistedAt;
-    private long interval;
 
     private @Nullable TurnMetrics metrics;
 
     /** For deserialization; Hazelcast then calls {@link #readData}. */
     HeroTask() {}
 
-    HeroTask(String name, long enlistedAt, long interval) {
+    HeroTask(String name) {
         this.name = name;
-        this.enlistedAt = enlistedAt;
-        this.interval = interval;
     }
 
     @Override
@@ -51,7 +47,7 @@ final class HeroTask
             throw new IllegalStateException(name + " runs outside a member");
         }
         hero.takeTurn(ThreadLocalRandom.current());
-        metrics.record(System.currentTimeMillis() - enlistedAt - interval * hero.turns());
+        metrics.countTurn();
     }
 
     @Override
@@ -90,15 +86,11 @@ final class HeroTask
     @Override
     public void writeData(ObjectDataOutput out) throws IOException {
         out.writeString(name);
-        out.writeLong(enlistedAt);
-        out.writeLong(interval);
     }
 
     @Override
     public void readData(ObjectDataInput in) throws IOException {
         String read = in.readString();
         name = read == null ? "" : read;
-        enlistedAt = in.readLong();
-        interval = in.readLong();
     }
 }

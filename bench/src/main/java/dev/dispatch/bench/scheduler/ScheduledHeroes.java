@@ -59,7 +59,7 @@ final class ScheduledHeroes implements PeerMember {
 
     @SuppressWarnings("FutureReturnValueIgnored") // It completes when the hero ends, which is never
     private void schedule(String name) {
-        HeroTask task = new HeroTask(name, System.currentTimeMillis(), interval);
+        HeroTask task = new HeroTask(name);
         try {
             executor.scheduleOnKeyOwnerAtFixedRate(task, name, interval, interval, TimeUnit.MILLISECONDS);
         } catch (DuplicateTaskException e) {

@@ -1,8 +1,10 @@
 package dev.dispatch.bench.workers;
 
 import dev.dispatch.bench.cluster.Cluster;
+import dev.dispatch.bench.cluster.Wait;
 import dev.dispatch.bench.peer.PeerMember;
 import dev.dispatch.bench.workers.Workload.Pace;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Semaphore;
@@ -50,6 +52,9 @@ final class Application {
         Instant now = Instant.now();
         Instant dueAt = workload.pace() == Pace.EVERY ? scheduledAt : device.dueAt();
         lateness.recordValue(Math.max(0, ChronoUnit.MICROS.between(dueAt, now)));
+        if (workload.waitMillis() > 0) {
+            Wait.sleep(Duration.ofMillis(workload.waitMillis()));
+        }
         return device.checked(
                 switch (workload.pace()) {
                     case OWN_PAUSE -> now.plusMillis(ThreadLocalRandom.current().nextLong(2_000, 6_000) / speed);

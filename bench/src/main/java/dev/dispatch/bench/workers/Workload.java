@@ -5,13 +5,15 @@ import java.util.Locale;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The work that every system gets. Turns do nothing but change their state.
+ * The work that every system gets. Turns do nothing but wait and change their state.
  *
  * @param workers enlisted in batches before the warm-up
  * @param rate calls a second at all instances together, or {@link #FULL_LOAD}
  * @param roundTripMillis added between any two instances, and between an instance and the database; 0 for loopback
+ * @param waitMillis for which each turn blocks its thread, like a call of another service
  */
-public record Workload(int workers, Pace pace, Calls calls, int rate, int instances, int roundTripMillis) {
+public record Workload(
+        int workers, Pace pace, Calls calls, int rate, int instances, int roundTripMillis, int waitMillis) {
 
     /** Each caller makes one call after the other. */
     public static final int FULL_LOAD = 0;
@@ -54,7 +56,7 @@ public record Workload(int workers, Pace pace, Calls calls, int rate, int instan
     }
 
     public Workload(int workers, Pace pace, Calls calls) {
-        this(workers, pace, calls, FULL_LOAD, Cluster.NODES, 0);
+        this(workers, pace, calls, FULL_LOAD, Cluster.NODES, 0, 0);
     }
 
     /** The threads that call, at all instances together. */
@@ -81,9 +83,10 @@ public record Workload(int workers, Pace pace, Calls calls, int rate, int instan
         return pace == Pace.OWN_PAUSE ? Math.max(1, MANY_WORKERS / workers) : 1;
     }
 
-    /** Whether instances can go on from another workload to this one: only by another rate, or by more workers. */
+    /** Whether instances can go on from another workload to this one: by another rate or wait, or by more workers. */
     public boolean canFollow(Workload before) {
-        return workers >= before.workers && equals(before.withWorkers(workers).withRate(rate));
+        return workers >= before.workers
+                && equals(before.withWorkers(workers).withRate(rate).withWait(waitMillis));
     }
 
     public String encode() {
@@ -104,28 +107,34 @@ public record Workload(int workers, Pace pace, Calls calls, int rate, int instan
     }
 
     public Workload withWorkers(int count) {
-        return new Workload(count, pace, calls, rate, instances, roundTripMillis);
+        return new Workload(count, pace, calls, rate, instances, roundTripMillis, waitMillis);
     }
 
     /** The same with another rate, if it has callers. */
     public Workload withRate(int perSecond) {
-        return calls == Calls.NONE ? this : new Workload(workers, pace, calls, perSecond, instances, roundTripMillis);
+        return calls == Calls.NONE
+                ? this
+                : new Workload(workers, pace, calls, perSecond, instances, roundTripMillis, waitMillis);
     }
 
     public Workload withInstances(int count) {
-        return new Workload(workers, pace, calls, rate, count, roundTripMillis);
+        return new Workload(workers, pace, calls, rate, count, roundTripMillis, waitMillis);
     }
 
     public Workload withRoundTrip(int millis) {
-        return new Workload(workers, pace, calls, rate, instances, millis);
+        return new Workload(workers, pace, calls, rate, instances, millis, waitMillis);
+    }
+
+    public Workload withWait(int millis) {
+        return new Workload(workers, pace, calls, rate, instances, roundTripMillis, millis);
     }
 
     @Override
     public String toString() {
-        return (workers == 0 ? "" : workers + ", ")
+        return (workers == 0 ? "" : String.format(Locale.ROOT, "%,d, ", workers))
                 + (hasMessages() ? calls.name().toLowerCase(Locale.ROOT) : pace.title)
                 + (calls == Calls.NONE ? "" : ", " + (hasRate() ? rate + " calls/s" : callers() + " callers"))
-                + (instances == Cluster.NODES ? "" : ", " + instances + (instances == 1 ? " instance" : " instances"))
+                + (waitMillis == 0 ? "" : ", turns wait " + waitMillis + " ms")
                 + (roundTripMillis == 0 ? "" : ", round trip of " + roundTripMillis + " ms");
     }
 }

@@ -47,8 +47,7 @@ class MetricsTests {
     void histogramCoversGrowthOnly() {
         PrometheusHistogram late = AFTER.growthSince(BEFORE).histogram("dispatch_turn_lateness_seconds");
 
-        assertThat(late.count()).isEqualTo(100);
-        assertThat(late.quantile(0.5, Double.NaN)).isEqualTo(0.05);
+        assertThat(late.cumulative().values()).containsExactly(50.0, 100.0, 100.0);
     }
 
     @Test
@@ -59,7 +58,6 @@ class MetricsTests {
 
         assertThat(window.turnsPerSecond()).isEqualTo(200);
         assertThat(window.cores()).isEqualTo(0.375);
-        assertThat(window.cpuMicrosPerTurn()).isEqualTo(1875);
         assertThat(window.maxLatenessMillis()).isEqualTo(93);
     }
 }

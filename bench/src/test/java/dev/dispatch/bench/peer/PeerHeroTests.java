@@ -23,7 +23,7 @@ class PeerHeroTests {
         int rests = hero.save()[3];
         assertThat(rests).isCloseTo(TURNS / 4, within(TURNS / 100));
         assertThat(won).isCloseTo(TURNS * 3 / 8, within(TURNS / 100));
-        assertThat(hero.turns()).isEqualTo(TURNS);
+        assertThat(won + hero.save()[2] + rests).isEqualTo(TURNS);
     }
 
     @Test
@@ -33,6 +33,5 @@ class PeerHeroTests {
         PeerHero restored = new PeerHero();
         restored.restore(hero.save());
         assertThat(restored.save()).containsExactly(hero.save());
-        assertThat(restored.turns()).isEqualTo(2);
     }
 }
