@@ -175,6 +175,8 @@ public final class MysqlServer implements DatabaseServer {
                 "--no-defaults",
                 "--user=" + System.getProperty("user.name"),
                 "--datadir=" + data(),
+                // A server that starts deletes all temporary tables in this folder, also those of other servers
+                "--tmpdir=" + folder,
                 "--innodb-flush-log-at-trx-commit=2",
                 "--innodb-use-native-aio=OFF"));
         command.addAll(0, launcher);
