@@ -1,5 +1,10 @@
 package dev.dispatch.testing;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +16,9 @@ import org.junit.platform.launcher.TestPlan;
 
 /** Prints at the end of a test run how many tests were skipped, by reason. JUnit finds this listener as a service. */
 public class SkippedTestsSummary implements TestExecutionListener {
+    /** Bypasses {@code System.err}, which Surefire may redirect to a file. */
+    private static final PrintStream CONSOLE = new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8);
+
     private final Map<String, Long> skipped = new TreeMap<>();
     private @Nullable TestPlan plan;
 
@@ -33,7 +41,8 @@ public class SkippedTestsSummary implements TestExecutionListener {
 
     @Override
     public void testPlanExecutionFinished(TestPlan plan) {
-        skipped.forEach((reason, count) -> System.out.printf("%d tests skipped. %s%n", count, reason));
+        skipped.forEach((reason, count) -> CONSOLE.println(count + " tests skipped. " + reason));
+        skipped.clear();
     }
 
     /** Counts the methods of a skipped class; a parameterized one counts once. */
