@@ -3,6 +3,7 @@ package dev.dispatch.engine.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.simulation.VirtualTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

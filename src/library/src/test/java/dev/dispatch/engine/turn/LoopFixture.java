@@ -27,6 +27,7 @@ import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.RosterQuery.SweepReport;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.simulation.VirtualTime;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;

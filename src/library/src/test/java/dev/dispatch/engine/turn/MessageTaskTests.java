@@ -21,6 +21,7 @@ import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.simulation.VirtualTime;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.MessageRejectedException;
 import dev.dispatch.worker.Schedule;

@@ -2,6 +2,7 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.simulation.VirtualTime;
 import dev.dispatch.worker.Schedule;
 import java.time.ZoneOffset;
 import java.util.ArrayList;

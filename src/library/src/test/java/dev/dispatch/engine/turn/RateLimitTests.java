@@ -2,6 +2,7 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.simulation.VirtualTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

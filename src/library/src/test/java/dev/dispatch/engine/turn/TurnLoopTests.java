@@ -42,6 +42,7 @@ import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.simulation.VirtualTime;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Worker;
 import java.io.IOException;

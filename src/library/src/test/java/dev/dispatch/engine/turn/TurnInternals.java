@@ -1,0 +1,61 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.cluster.ClusterMonitor;
+import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.grid.cluster.Meters;
+import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.worker.Turn;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ErrorHandler;
+
+/** Gives the simulator access to the package-private parts of this package. */
+public final class TurnInternals {
+    private TurnInternals() {}
+
+    /** Creates a loop without connection pools, rate limit or meters. */
+    public static <S> TurnLoop<S> newLoop(
+            WorkerKind<S> kind,
+            KindRosterClient client,
+            @Nullable Committer committer,
+            InstantSource clock,
+            Executor threads,
+            ErrorHandler errors,
+            @Nullable StoredKeys keys,
+            NewsListener listener) {
+        KindMetrics metrics = new KindMetrics(Meters.NONE, kind, () -> WorkerRoster.Count.NONE);
+        return new TurnLoop<>(
+                kind, client, committer, clock, threads, List.of(), null, metrics, errors, keys, listener);
+    }
+
+    /** Starts a loop without its thread. The caller runs each {@link #step}. */
+    public static void simulate(TurnLoop<?> loop, Runnable stepSoon, ClusterMonitor monitor) {
+        loop.simulate(stepSoon);
+        monitor.subscribe(loop::noticeChange);
+    }
+
+    public static void takeTurns(TurnLoop<?> loop) {
+        loop.takeTurns();
+    }
+
+    public static long step(TurnLoop<?> loop) {
+        return loop.step();
+    }
+
+    public static long token(Turn turn) {
+        return ((RunningTurn<?>) turn).token();
+    }
+
+    /** Reviews the schedules in one roster, as a process does that is alone after a deploy. */
+    public static void reviewSchedules(
+            WorkerKind<?> kind, RosterAccess rosters, InstantSource clock, int key, UUID process) {
+        new ScheduleReview<>(kind, rosters, clock).run(Set.of(key), process, List.of(process));
+    }
+}

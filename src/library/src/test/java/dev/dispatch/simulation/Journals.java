@@ -1,0 +1,103 @@
+package dev.dispatch.simulation;
+
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.simulation.SimulatedWorkers.Origin;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the {@link Journal} of each replica and of each checkpoint. It learns of a commit only from the state that a worker has afterwards. */
+final class Journals {
+
+    private final WorkerSimulation world;
+
+    /** By the stamp of their states. */
+    private final Map<Integer, Journal.Step> steps = new HashMap<>();
+
+    private final Map<Mark, Journal> checkpoints = new HashMap<>();
+
+    Journals(WorkerSimulation world) {
+        this.world = world;
+    }
+
+    /** Notes an attempt that a roster may commit later. */
+    void offer(Journal.Step step) {
+        steps.put(step.state().stamp(), step);
+    }
+
+    /** Null unless this state comes from an attempt that has handled or sent a message. */
+    Journal.@Nullable Step step(Origin state) {
+        return steps.get(state.stamp());
+    }
+
+    /** The steps that have led to a state, the oldest first. */
+    List<Journal.Step> lineage(Origin last) {
+        List<Journal.Step> lineage = new ArrayList<>();
+        for (Origin state = last; state != null; state = state.parent()) {
+            Journal.Step step = step(state);
+            if (step != null) {
+                lineage.add(0, step);
+            }
+        }
+        return lineage;
+    }
+
+    /** The journal that the store has together with this mark. */
+    Journal at(Mark mark) {
+        return checkpoints.getOrDefault(mark, Journal.EMPTY);
+    }
+
+    /** Runs an operation at an owner or a backup, and updates the journal of that replica. */
+    <R extends @Nullable Object> R process(EntryProcessor<Integer, Roster, R> operation, SimulatedReplica replica) {
+        if (world.scenario.targets().isEmpty()) {
+            return operation.process(replica.entry);
+        }
+        WorkerRoster before = replica.roster();
+        List<WorkerSnapshot> receivers = receivers(replica);
+        R result = operation.process(replica.entry);
+        WorkerRoster after = replica.roster();
+        if (after == null) {
+            replica.journal = Journal.EMPTY;
+        } else if (after == before) {
+            receivers.forEach(old -> noticeCommit(old, after, replica));
+        } else if (world.scenario.hasStore()) {
+            replica.journal = at(after.saveLog().storedMark());
+        } else { // after a merge, only the winning states tell what counts
+            replica.journal = new Journal(receivers(replica).stream()
+                    .flatMap(worker -> lineage(world.workers.origin(worker)).stream())
+                    .toList());
+        }
+        if (result instanceof RosterCheckpoint checkpoint) {
+            checkpoints.put(checkpoint.to(), replica.journal);
+        }
+        return result;
+    }
+
+    private static List<WorkerSnapshot> receivers(SimulatedReplica replica) {
+        return replica.workers().stream()
+                .filter(worker -> SimulatedReceivers.has(worker.name()))
+                .toList();
+    }
+
+    private void noticeCommit(WorkerSnapshot old, WorkerRoster roster, SimulatedReplica replica) {
+        WorkerSnapshot worker = roster.find(old.name());
+        if (worker == null || worker.enlistedAt() != old.enlistedAt()) {
+            worker = roster.recentlyEnded(old.name()).stream()
+                    .filter(ended -> ended.enlistedAt() == old.enlistedAt())
+                    .reduce((earlier, later) -> later)
+                    .orElseThrow();
+        }
+        Journal.Step step = step(world.workers.origin(worker));
+        if (step != null && step.state().stamp() != SimulatedWorkers.stamp(old)) {
+            world.messages.committed(replica.journal, step);
+            replica.journal = replica.journal.plus(step);
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package dev.dispatch.simulation;
+
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.protocol.MessageCommand;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.CheckpointMail;
+import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.TurnResult;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.RemovedMessage;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Plants those of the {@linkplain PlantedBug bugs} that concern messages. */
+record MessageBugs(WorkerSimulation world) {
+
+    /** Replaces the command of a call that has arrived at the owner. */
+    RosterCommand<Integer> tamper(RosterCommand<Integer> command, WorkerRoster roster) {
+        if (!(command instanceof MessageCommand.Send send)) {
+            return command;
+        }
+        Integer answer = roster.processedCommands().answerTo(send.command());
+        boolean isForgotten = answer != null
+                && world.bug
+                        == (send.isConflict(answer) ? PlantedBug.REFUSAL_IS_FORGOTTEN : PlantedBug.SEND_IS_FORGOTTEN);
+        return new MessageCommand.Send(
+                isForgotten ? world.newId() : send.command(),
+                send.message(),
+                send.initial(),
+                send.key(),
+                world.bug == PlantedBug.SEND_IGNORES_LIMIT ? Integer.MAX_VALUE : send.limit(),
+                send.now());
+    }
+
+    /** Replaces what the backup runs after the owner has run this command. */
+    @SuppressWarnings("unchecked") // nobody reads the answer of a backup
+    <R extends @Nullable Object> @Nullable EntryProcessor<Integer, Roster, R> tamperBackup(
+            @Nullable EntryProcessor<Integer, Roster, R> replay, Object command) {
+        return world.bug == PlantedBug.BACKUP_CHECKS_LIMIT
+                        && (Object) replay instanceof WorkerCommand.Timed timed
+                        && timed.command() instanceof MessageCommand.Accept
+                ? (EntryProcessor<Integer, Roster, R>) command
+                : replay;
+    }
+
+    /** Replaces the result of a message before it is sent. */
+    TurnResult tamper(TurnResult result) {
+        TurnResult.Outcome outcome = result.outcome();
+        WorkerEntry.Deadline next = result.next();
+        WorkerEntry.Deadline later = WorkerEntry.Deadline.chosen(world.time.now() + 1_000, next.schedule());
+        if (world.bug == PlantedBug.MESSAGE_IS_NOT_RETRIED && outcome == TurnResult.Outcome.FAILED) {
+            outcome = TurnResult.Outcome.GAVE_UP;
+        } else if (world.bug == PlantedBug.MESSAGE_IS_RETRIED_FOREVER && outcome == TurnResult.Outcome.GAVE_UP) {
+            outcome = TurnResult.Outcome.FAILED;
+            next = later;
+        } else if (world.bug == PlantedBug.MESSAGE_DELAYS_THE_TURN && outcome == TurnResult.Outcome.COMPLETED) {
+            next = later;
+        }
+        return new TurnResult(
+                result.name(),
+                result.token(),
+                result.turnKey(),
+                result.state(),
+                next,
+                result.failure(),
+                outcome,
+                result.tookMillis(),
+                result.trace(),
+                result.cause(),
+                result.effects());
+    }
+
+    /** Replaces the answer to an exchange. */
+    Exchange.Answer tamper(Exchange.Answer answer) {
+        return world.bug != PlantedBug.UNSAVED_KEY_IS_IGNORED
+                ? answer
+                : new Exchange.Answer(
+                        answer.due().stream().map(MessageBugs::withoutRepeat).toList(),
+                        answer.revoked(),
+                        answer.nextTurnAt(),
+                        answer.nextCallAt(),
+                        answer.waitingSince(),
+                        answer.hasSuspect(),
+                        answer.awaitsSave(),
+                        answer.recordedAt(),
+                        answer.isAtHome(),
+                        answer.news());
+    }
+
+    private static WorkerSnapshot withoutRepeat(WorkerSnapshot worker) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry.Attempt given = Objects.requireNonNull(entry.attempt());
+        WorkerEntry.Attempt attempt = new WorkerEntry.Attempt(
+                given.token(),
+                given.turnKey(),
+                given.process(),
+                given.host(),
+                given.dueAt(),
+                given.since(),
+                given.trace(),
+                given.message(),
+                false);
+        WorkerEntry changed = new WorkerEntry(
+                entry.state(),
+                entry.version(),
+                entry.lastDueAt(),
+                entry.tookMillis(),
+                entry.holds(),
+                entry.runs(),
+                entry.paused(),
+                entry.crashes(),
+                entry.failure(),
+                attempt,
+                entry.schedule(),
+                entry.plannedAt(),
+                entry.edit(),
+                entry.history());
+        return new WorkerSnapshot(
+                worker.name(), changed, worker.enlistedAt(), worker.turns(), worker.nextTurnAt(), 0, null);
+    }
+
+    /** Replaces a checkpoint before its commit is sent. */
+    RosterCheckpoint tamper(RosterCheckpoint checkpoint) {
+        CheckpointMail mail = checkpoint.mail();
+        PlantedBug bug = world.bug;
+        if (bug == PlantedBug.FOLLOW_UP_PRECEDES_SAVE) {
+            mail.followUps().forEach(world.database.rows::addToOutbox);
+        } else if (bug == PlantedBug.REPLY_PRECEDES_SAVE) {
+            world.instances.forEach(instance -> instance.acknowledgments.receive(checkpoint.acknowledgments().stream()
+                    .filter(each -> each.reply() != null && each.caller().equals(instance.process))
+                    .toList()));
+        }
+        List<Envelope> messages = new ArrayList<>(mail.messages());
+        List<RemovedMessage> removed =
+                new ArrayList<>(bug == PlantedBug.REMOVAL_IS_NOT_SAVED ? List.of() : mail.removed());
+        if (bug == PlantedBug.DEAD_LETTER_IS_DELETED) {
+            messages.stream()
+                    .filter(Envelope::isDead)
+                    .forEach(dead -> removed.add(new RemovedMessage(dead.name(), dead.id())));
+            messages.removeIf(Envelope::isDead);
+        } else if (bug == PlantedBug.LOAD_REVERSES_MAILBOX) {
+            messages.replaceAll(each -> new Envelope(
+                    each.message(),
+                    -each.position(),
+                    each.status(),
+                    each.dueAt(),
+                    each.attempts(),
+                    each.failingSince(),
+                    each.failure()));
+        }
+        boolean lacksFollowUps = bug == PlantedBug.FOLLOW_UP_IS_NOT_SAVED || bug == PlantedBug.FOLLOW_UP_PRECEDES_SAVE;
+        return new RosterCheckpoint(
+                checkpoint.from(),
+                checkpoint.to(),
+                checkpoint.workers(),
+                checkpoint.isFull(),
+                checkpoint.skipped(),
+                checkpoint.receipts(),
+                new CheckpointMail(
+                        messages,
+                        removed,
+                        bug == PlantedBug.KEY_IS_NOT_SAVED ? List.of() : mail.keys(),
+                        lacksFollowUps ? List.of() : mail.followUps()),
+                checkpoint.acknowledgments());
+    }
+}

@@ -1,0 +1,293 @@
+package dev.dispatch.simulation;
+
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.protocol.Call;
+import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.SaveLog;
+import dev.dispatch.engine.model.TurnResult;
+import dev.dispatch.engine.model.TurnResults;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.store.InstanceTable;
+import dev.dispatch.engine.store.MemberList;
+import dev.dispatch.engine.store.SimulatedInstanceTable;
+import dev.dispatch.engine.store.SimulatedRows;
+import dev.dispatch.engine.store.save.FencedTable;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Breaks one rule of the product from outside, to show that the checks notice it. {@link MessageBugs} breaks the rules of messages. */
+enum PlantedBug {
+    NONE(null, null, 0),
+    /** Save: a commit does not check the stored mark. */
+    SAVE_IGNORES_MARK(Invariant.STORED_STATE_STAYS, FaultScript.LATE_COMMITS, 2),
+    /** Save: a commit checks the mark, but not the epoch. So a former owner can commit after the new owner has compared its roster. */
+    SAVE_IGNORES_EPOCH(Invariant.COMPARED_ROSTER_STAYS_CURRENT, FaultScript.COMMIT_AFTER_TAKEOVER, 1),
+    /** Compare: a roster stays although it has not passed through the stored mark. */
+    COMPARE_KEEPS_STALE_ROSTER(Invariant.STORE_CATCHES_UP, FaultScript.STALE_BACKUP_TAKES_OVER, 1),
+    /** Calls: a call returns before the store has it. */
+    CALL_SKIPS_STORE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.CRASH_OF_ALL, 1),
+    /** Calls: a copy of a command also runs on a later load of its roster. */
+    CALL_IGNORES_LOAD(Invariant.CALL_TAKES_EFFECT_ONCE, FaultScript.RELOAD_DURING_CALLS, 1),
+    /** Calls: a copy of a command also runs after its roster has forgotten the command. */
+    CALL_IGNORES_DEADLINE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.VERY_LATE_CALLS, 1),
+    /** Gate: an instance goes on acting after a loss or a freeze. */
+    GATE_STAYS_OPEN(Invariant.COMMITTED_TURN_STAYS, FaultScript.SPLIT_FROM_DATABASE, 1),
+    /** Member list: an instance takes all instances outside its view for dead. */
+    LIST_DROPS_THE_LIVING(Invariant.NOBODY_IS_DELISTED, FaultScript.ISOLATED_START, 2),
+    /** Member list: a side with less than half never gets the list. */
+    LIST_NEEDS_HALF(Invariant.CLUSTER_RECOVERS, FaultScript.SPLIT_OF_ALL, 1),
+    /** Join: an instance that rejoins brings its rosters along. */
+    JOIN_KEEPS_ROSTERS(Invariant.COMMITTED_TURN_STAYS, FaultScript.FREEZE, 4),
+    /** A database that went back: its rosters are loaded. */
+    RESTORED_DATABASE_WINS(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.DATABASE_GOES_BACK, 1),
+    /** Slow is not away: all statements of a save count as one silence. */
+    WHOLE_SAVE_IS_ONE_WAIT(Invariant.SLOW_STORE_IS_NOT_AWAY, FaultScript.LONG_SAVES, 1),
+    /** Only the primary: the store reads from a standby. */
+    STANDBY_IS_TRUSTED(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.PRIMARY_RESTARTS, 3),
+    /** Wall clocks: an exchange expires the ids of commands by its wall clock. */
+    IDS_EXPIRE_BY_WALL_CLOCK(Invariant.CALL_TAKES_EFFECT_ONCE, FaultScript.RETRIES_WITH_WRONG_CLOCKS, 1),
+    /** Each heap: the relay applies rows that do not fit. */
+    OUTBOX_IGNORES_HEAP(Invariant.HEAP_IS_BOUNDED, FaultScript.MORE_THAN_FITS, 1),
+    /** Each heap: a roster is loaded although it does not fit. */
+    LOAD_IGNORES_HEAP(Invariant.HEAP_IS_BOUNDED, FaultScript.MORE_THAN_FITS, 1),
+    /** The count of crashes ends with the last replica. */
+    LOAD_FORGETS_CRASHES(Invariant.KILLER_IS_PAUSED, FaultScript.KILLER_ENDS_ALL, 1),
+    /** A roster forgets that an attempt runs. */
+    ATTEMPT_IS_FORGOTTEN(Invariant.ONE_ATTEMPT_AT_A_TIME, FaultScript.LATE_COMMITS, 1),
+    /** A result is committed although another attempt has begun since. */
+    COMMIT_WITHOUT_TOKEN(Invariant.RETRY_KEEPS_ITS_ID, FaultScript.REPEATED_EXCHANGES, 2),
+    /** An update replaces a state that has changed since the caller read it. */
+    UPDATE_IGNORES_REVISION(Invariant.COMMIT_FOLLOWS_ITS_STATE, FaultScript.VERY_LATE_CALLS, 4),
+    /** A row of the outbox is deleted, although its save is refused. */
+    DELETE_BEFORE_SAVE(Invariant.OUTBOX_ROW_TAKES_EFFECT, FaultScript.REFUSED_SAVE_OF_OUTBOX, 1),
+    /** The effect of a row is saved, and the row stays. */
+    RECEIPT_IS_LOST(Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE, FaultScript.LATE_COMMITS, 4),
+
+    /** A roster forgets that it has accepted a send, and accepts a late copy too. */
+    SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 48),
+
+    /** A roster forgets that it has refused a send, and accepts a late copy. */
+    REFUSAL_IS_FORGOTTEN(Invariant.REFUSED_MESSAGE_HAS_NO_EFFECT, FaultScript.LATE_MESSAGES, 17),
+
+    /** A full mailbox accepts messages. */
+    SEND_IGNORES_LIMIT(Invariant.MAILBOX_IS_BOUNDED, FaultScript.SENDERS_NEVER_PAUSE, 1),
+
+    /** A backup decides for itself whether a mailbox has room. */
+    BACKUP_CHECKS_LIMIT(Invariant.BACKUP_KEEPS_ACCEPTED_MESSAGE, FaultScript.STALE_MAILBOX_TAKES_OVER, 10),
+
+    /** A save deletes a message that has become a dead letter. */
+    DEAD_LETTER_IS_DELETED(Invariant.MESSAGE_TAKES_EFFECT, FaultScript.LATE_MESSAGES, 3),
+
+    /** The effect of a message is saved, and the message stays. */
+    REMOVAL_IS_NOT_SAVED(Invariant.EFFECT_IS_SAVED_WITH_REMOVAL, FaultScript.CRASH_AFTER_SAVE_OF_FOLLOW_UPS, 1),
+
+    /** A load restores the newest message first. */
+    LOAD_REVERSES_MAILBOX(Invariant.MESSAGES_KEEP_THEIR_ORDER, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 3),
+
+    /** The check of a key reads only the store. */
+    UNSAVED_KEY_IS_IGNORED(Invariant.KEY_TAKES_EFFECT_ONCE, FaultScript.KEY_REPEATS_BEFORE_SAVE, 1),
+
+    /** A save leaves the keys out. */
+    KEY_IS_NOT_SAVED(Invariant.KEY_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 1),
+
+    /** Follow-ups become rows of the outbox in a transaction of their own. */
+    FOLLOW_UP_PRECEDES_SAVE(Invariant.FOLLOW_UP_NEEDS_ITS_TURN, FaultScript.CRASH_BEFORE_SAVE_OF_FOLLOW_UPS, 2),
+
+    /** A turn is saved without its follow-ups. */
+    FOLLOW_UP_IS_NOT_SAVED(Invariant.FOLLOW_UP_TAKES_EFFECT, FaultScript.CRASH_AFTER_SAVE_OF_FOLLOW_UPS, 1),
+
+    /** A caller gets its reply before the store has the outcome. */
+    REPLY_PRECEDES_SAVE(Invariant.REPLY_STAYS_TRUE, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 4),
+
+    /** The first failure makes a dead letter. */
+    MESSAGE_IS_NOT_RETRIED(Invariant.DEAD_LETTER_HAS_A_CAUSE, FaultScript.KEY_REPEATS_BEFORE_SAVE, 1),
+
+    /** No failure makes a dead letter. */
+    MESSAGE_IS_RETRIED_FOREVER(Invariant.MAILBOX_DRAINS, FaultScript.KEY_REPEATS_BEFORE_SAVE, 1),
+
+    /** Each message moves the scheduled turn. */
+    MESSAGE_DELAYS_THE_TURN(Invariant.MESSAGES_AND_TURNS_GO_ON, FaultScript.SENDERS_NEVER_PAUSE, 1);
+
+    final @Nullable Invariant breaks;
+
+    /** The faults that bring this bug out. */
+    final @Nullable FaultScript script;
+
+    /** The seed of a schedule that finds this bug. */
+    final long seed;
+
+    PlantedBug(@Nullable Invariant breaks, @Nullable FaultScript script, long seed) {
+        this.breaks = breaks;
+        this.script = script;
+        this.seed = seed;
+    }
+
+    FencedTable.Outcome commit(SimulatedRows rows, long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
+        Map<Long, OutboxRow> kept = this == RECEIPT_IS_LOST ? Map.copyOf(rows.outbox) : Map.of();
+        checkpoints.forEach((id, checkpoint) -> {
+            if (this == SAVE_IGNORES_MARK && epoch == rows.list.epoch()) {
+                rows.marks.put(id, checkpoint.from());
+            } else if (this == DELETE_BEFORE_SAVE) {
+                checkpoint.receipts().forEach(receipt -> rows.outbox.remove(receipt.id()));
+            }
+        });
+        FencedTable.Outcome outcome =
+                rows.commit(this == SAVE_IGNORES_EPOCH ? rows.list.epoch() : epoch, checkpoints, now);
+        rows.outbox.putAll(kept);
+        return outcome;
+    }
+
+    /** Replaces an operation that has arrived at the owner. */
+    @SuppressWarnings("unchecked") // each replacement has the same type of answer
+    <R extends @Nullable Object> EntryProcessor<Integer, Roster, R> tamper(
+            EntryProcessor<Integer, Roster, R> operation,
+            SimulatedMember owner,
+            SimulatedReplica replica,
+            MessageBugs messageBugs) {
+        WorkerRoster roster = replica.roster();
+        Object replacement = operation;
+        if (roster != null && operation instanceof Call call && this != NONE) {
+            Call changed = new Call(tamper(call.request(), roster, messageBugs));
+            changed.setHazelcastInstance(owner.instance.hazelcast);
+            replacement = changed;
+        } else if (roster != null
+                && operation instanceof SaveCommand.Compare compare
+                && (this == COMPARE_KEEPS_STALE_ROSTER || this == RESTORED_DATABASE_WINS)) {
+            replacement = tamper(compare, roster);
+        }
+        return (EntryProcessor<Integer, Roster, R>) replacement;
+    }
+
+    private Call.Request tamper(Call.Request call, WorkerRoster roster, MessageBugs messageBugs) {
+        return new Call.Request(
+                call.kind(),
+                this == UPDATE_IGNORES_REVISION && call.command() instanceof WorkerCommand.UpdateWorker update
+                        ? withPresentRevision(update, roster)
+                        : messageBugs.tamper(call.command(), roster),
+                this == CALL_SKIPS_STORE
+                        ? Scenario.Mode.MEMORY.properties.store().acknowledge()
+                        : call.acknowledge(),
+                this == CALL_IGNORES_LOAD ? roster.saveLog().loadId() : call.load(),
+                this == CALL_IGNORES_DEADLINE ? Long.MAX_VALUE : call.deadline(),
+                call.since(),
+                call.caller(),
+                call.ticket());
+    }
+
+    private static WorkerCommand.UpdateWorker withPresentRevision(WorkerCommand.UpdateWorker update, Roster roster) {
+        WorkerSnapshot worker = roster.find(update.name());
+        return new WorkerCommand.UpdateWorker(
+                update.command(),
+                update.name(),
+                update.enlistedAt(),
+                worker == null ? 0 : WorkerEntry.of(worker).revision(),
+                update.state(),
+                update.isEqual(),
+                update.next(),
+                update.now());
+    }
+
+    private SaveCommand<Integer> tamper(SaveCommand.Compare compare, WorkerRoster roster) {
+        SaveLog.Comparison truth = SaveLog.Comparison.values()[compare.run(SimulatedReplica.copy(roster))];
+        if (this == COMPARE_KEEPS_STALE_ROSTER && truth == SaveLog.Comparison.DIVERGED && roster.isLoaded()) {
+            return new SaveCommand.Compare(compare.known(), compare.known(), compare.epoch());
+        }
+        return this == RESTORED_DATABASE_WINS && truth == SaveLog.Comparison.WENT_BACK
+                ? any -> SaveLog.Comparison.DIVERGED.ordinal()
+                : compare;
+    }
+
+    /** Replaces an exchange before it is sent. */
+    Exchange tamper(Exchange exchange, SimulatedReplica replica, MessageBugs messageBugs) {
+        Roster roster = replica.roster();
+        if (roster == null || this == NONE) {
+            return exchange;
+        }
+        List<TurnResult> results = new ArrayList<>();
+        exchange.results().forEach(result -> {
+            WorkerSnapshot worker = roster.find(result.name());
+            WorkerEntry.Attempt present =
+                    worker == null ? null : WorkerEntry.of(worker).attempt();
+            if (present != null && present.message() != null) {
+                results.add(messageBugs.tamper(result));
+                return;
+            }
+            results.add(
+                    present == null || this != COMMIT_WITHOUT_TOKEN
+                            ? result
+                            : new TurnResult(
+                                    result.name(),
+                                    present.token(),
+                                    present.turnKey(),
+                                    result.state(),
+                                    result.next(),
+                                    result.failure(),
+                                    result.outcome(),
+                                    0,
+                                    null,
+                                    0,
+                                    null));
+        });
+        return new Exchange(
+                exchange.here(),
+                exchange.process(),
+                exchange.host(),
+                exchange.request(),
+                exchange.firstToken(),
+                TurnResults.of(results),
+                this == ATTEMPT_IS_FORGOTTEN ? new long[0] : exchange.running(),
+                exchange.epoch(),
+                exchange.isStopping(),
+                this == IDS_EXPIRE_BY_WALL_CLOCK ? exchange.here().since().toEpochMilli() : exchange.clusterTime());
+    }
+
+    InstanceTable instanceTable(SimulatedRows.Connection connection, SimulatedInstance instance) {
+        return new SimulatedInstanceTable(connection, instance::timeOfDatabase) {
+            @Override
+            public Contents read() {
+                Contents all = super.read();
+                return PlantedBug.this == LIST_DROPS_THE_LIVING
+                        ? new Contents(
+                                all.clusters(),
+                                all.reports(),
+                                all.instances().stream()
+                                        .filter(row -> instance.processes.contains(row.process()))
+                                        .toList())
+                        : all;
+            }
+
+            @Override
+            public void compareAndSet(String cluster, long epoch, MemberList next) {
+                if (PlantedBug.this != LIST_NEEDS_HALF
+                        || connection.read(rows -> 2 * next.processes().size()
+                                >= rows.list.processes().size())) {
+                    super.compareAndSet(cluster, epoch, next);
+                }
+            }
+        };
+    }
+
+    void rejoined(SimulatedMember former) {
+        if (this == JOIN_KEEPS_ROSTERS) {
+            for (int key : former.own()) {
+                former.instance
+                        .member
+                        .view
+                        .replicas()
+                        .get(key)
+                        .forEach(holder -> holder.replicas[key].entry.setValue(
+                                former.replicas[key].copy().roster()));
+            }
+        }
+    }
+}

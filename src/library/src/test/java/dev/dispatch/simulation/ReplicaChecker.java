@@ -1,0 +1,106 @@
+package dev.dispatch.simulation;
+
+import static dev.dispatch.simulation.SimulatedWorkers.describe;
+
+import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.SaveLog;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerLookupResult;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that backups equal their owners, and how the rosters of an application without a store are merged. */
+record ReplicaChecker(WorkerSimulation world) {
+
+    /** A backup that has had all operations has the workers and the marks of its owner. */
+    void checkBackups() {
+        for (SimulatedInstance instance : world.instances) {
+            SimulatedMember owner = instance.member;
+            for (int key : owner.own()) {
+                SimulatedMember backup = owner.view.backup(key);
+                if (backup != null
+                        && backup.view.equals(owner.view)
+                        && !backup.replicas[key].hasGap
+                        && backup.replicas[key].version == owner.replicas[key].version) {
+                    List<?> original = content(owner.replicas[key].roster());
+                    List<?> copy = content(backup.replicas[key].roster());
+                    world.require(
+                            Invariant.BACKUP_EQUALS_OWNER, copy.equals(original), () -> original + " and " + copy);
+                }
+            }
+        }
+    }
+
+    private static List<?> content(@Nullable WorkerRoster roster) {
+        if (roster == null) {
+            return List.of();
+        }
+        SaveLog.Snapshot log = roster.extras().saves();
+        return log == null
+                ? sorted(roster.living())
+                : List.of(sorted(roster.living()), log.mark(), log.checkpoints(), roster.summary());
+    }
+
+    void merged(Roster present, Roster other, List<WorkerSnapshot> merged) {
+        List<String> expected = describeAll(merged);
+        world.log("the merge gives %s", expected);
+        Roster reversed = Roster.merge(other, present);
+        for (Roster again : List.of(reversed, Roster.merge(reversed, other), Roster.merge(present, reversed))) {
+            world.require(
+                    Invariant.MERGE_ORDER_IS_IRRELEVANT,
+                    describeAll(again.living()).equals(expected),
+                    () -> describeAll(again.living()) + " and " + expected);
+        }
+        present.living().forEach(worker -> checkWinner(worker, other, reversed.find(worker.name())));
+        other.living().forEach(worker -> checkWinner(worker, present, reversed.find(worker.name())));
+    }
+
+    /** A worker stays as it is, unless the other side has ended it, has a later namesake, or has a version that is not lower. */
+    private void checkWinner(WorkerSnapshot worker, Roster otherSide, @Nullable WorkerSnapshot kept) {
+        WorkerLookupResult found = otherSide.lookUp(worker.name());
+        WorkerSnapshot rival = found.worker();
+        boolean isKept = kept != null
+                && world.workers.origin(kept).equals(world.workers.origin(worker))
+                && WorkerEntry.of(kept).paused() == WorkerEntry.of(worker).paused();
+        int order = rival == null
+                ? found.tombstone() != null && found.tombstone().enlistedAt() >= worker.enlistedAt() ? -1 : 1
+                : Comparator.comparingLong(WorkerSnapshot::enlistedAt)
+                        .thenComparingLong(each -> WorkerEntry.of(each).version())
+                        .compare(worker, rival);
+        world.require(
+                Invariant.MERGE_KEEPS_THE_RIGHT_STATE,
+                order > 0 ? isKept : rival != null || kept == null,
+                () -> "%s and %s give %s".formatted(describe(worker), describe(rival), describe(kept)));
+    }
+
+    /** The larger side wins a merge, because the turns of a smaller one only count their versions up, while all others take the time. */
+    void checkVersion(Exchange exchange, List<WorkerSnapshot> before, Roster after) {
+        for (WorkerSnapshot old : before) {
+            WorkerSnapshot worker = after.find(old.name());
+            if (exchange.request() != null && worker != null && worker.turns() > old.turns()) {
+                long next = WorkerEntry.of(old).version() + 1;
+                long expected = exchange.request().isInMinority()
+                        ? next
+                        : Math.max(next, exchange.here().since().toEpochMilli());
+                world.require(
+                        Invariant.MERGE_KEEPS_THE_RIGHT_STATE,
+                        WorkerEntry.of(worker).version() == expected,
+                        () -> describe(worker));
+            }
+        }
+    }
+
+    private static List<String> describeAll(List<WorkerSnapshot> workers) {
+        return sorted(workers).stream().map(SimulatedWorkers::describe).toList();
+    }
+
+    private static List<WorkerSnapshot> sorted(List<WorkerSnapshot> workers) {
+        return workers.stream()
+                .sorted(Comparator.comparing(WorkerSnapshot::name))
+                .toList();
+    }
+}

@@ -1,0 +1,129 @@
+package dev.dispatch.simulation;
+
+import static dev.dispatch.simulation.SimulatedWorkers.describe;
+
+import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.SaveLog;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.store.SimulatedRows;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.store.StoreTable;
+import dev.dispatch.simulation.SimulatedWorkers.Origin;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Checks each commit to the store: a stored state is only ever replaced by one that was made from it, and an ended worker never returns. */
+final class SaveChecker {
+
+    private final WorkerSimulation world;
+
+    /** The stamps of all states that the store has had. */
+    private final Set<Integer> stored = new HashSet<>();
+
+    /** The same of their first states. */
+    private final Set<Integer> enlisted = new HashSet<>();
+
+    SaveChecker(WorkerSimulation world) {
+        this.world = world;
+    }
+
+    void committed(Map<String, StoreTable.Row> before, SimulatedRows after) {
+        after.workers.forEach((name, row) -> {
+            StoreTable.Row old = before.get(name);
+            if (!row.equals(old)) {
+                world.log("the store has %s", row.worker());
+                if (SimulatedTransactions.has(name)) {
+                    world.transactions.saved(old == null ? null : old.worker(), row.worker());
+                } else {
+                    check(old == null ? null : old.worker(), row.worker());
+                }
+            }
+        });
+        world.transactions.checkStore();
+        world.messages.checkStore();
+    }
+
+    /**
+     * An owner that has compared its roster takes turns and answers reads from it. So a save from an earlier epoch must not give the store changes
+     * that this roster lacks.
+     */
+    void markMoved(int key, Mark mark, long epoch) {
+        world.owned(key).forEach(replica -> {
+            WorkerRoster roster = replica.roster();
+            if (roster != null && roster.isComparedIn(epoch + 1) && world.guarantees.keepsCommits()) {
+                world.require(
+                        Invariant.COMPARED_ROSTER_STAYS_CURRENT,
+                        SimulatedReplica.copy(roster).compare(roster.saveLog().storedMark(), mark, epoch)
+                                == SaveLog.Comparison.PASSED,
+                        () -> "roster %d lacks %s of epoch %d".formatted(key, mark, epoch));
+            }
+        });
+    }
+
+    private void check(@Nullable WorkerSnapshot old, WorkerSnapshot row) {
+        Origin state = world.workers.origin(row);
+        stored.add(state.stamp());
+        boolean isNew = enlisted.add(state.first());
+        boolean goesOn = old != null
+                && (old.isAlive() || !row.isAlive())
+                && old.enlistedAt() == row.enlistedAt()
+                && row.turns() >= old.turns()
+                && state.follows(world.workers.origin(old));
+        world.require(
+                Invariant.STORED_STATE_STAYS,
+                isNew || goesOn || !world.guarantees.keepsCommits(),
+                () -> describe(old) + " became " + describe(row));
+    }
+
+    /** A turn waits for the store with {@code await-store}, and together with the call that has set its state. */
+    void began(String name, Origin state) {
+        // A message or a row of the outbox creates a receiver without waiting
+        boolean isOfCall = state.token() == null && (state.parent() != null || !SimulatedReceivers.has(name));
+        boolean callWaits =
+                world.scenario.mode() == Scenario.Mode.STORED || world.scenario.mode() == Scenario.Mode.PREFER_STORED;
+        boolean mustWait =
+                world.scenario.settings().awaitStore() || (callWaits && isOfCall && world.outageReportedAt == 0);
+        world.require(Invariant.TURN_AWAITS_THE_STORE, !mustWait || stored.contains(state.stamp()), state::toString);
+    }
+
+    /** What the store lacks of the workers, except for recent turns; null if it lacks nothing. */
+    @Nullable
+    String backlog() {
+        for (String name : world.names()) {
+            WorkerSnapshot worker = world.find(name);
+            WorkerSnapshot row = world.database.rows.worker(name);
+            if (!isSaved(worker, row, WorkerRoster.SAVE_PERIOD_MILLIS + world.scenario.skewMillis())) {
+                return describe(worker) + " is stored as " + describe(row);
+            }
+        }
+        return null;
+    }
+
+    /** After a graceful stop of all instances, the store has everything. */
+    void checkFullStop(String name, @Nullable WorkerSnapshot worker) {
+        WorkerSnapshot row = world.database.rows.worker(name);
+        world.require(
+                Invariant.FULL_STOP_LOSES_NOTHING,
+                isSaved(worker, row, 0),
+                () -> describe(worker) + " is stored as " + describe(row));
+    }
+
+    /** The row may lack the turns of a period, but no call. */
+    private boolean isSaved(@Nullable WorkerSnapshot worker, @Nullable WorkerSnapshot row, long millis) {
+        if (worker == null || row == null || !row.isAlive()) {
+            return worker == null && (row == null || !row.isAlive());
+        }
+        Origin last = world.workers.origin(worker);
+        Origin saved = world.workers.origin(row);
+        Origin state = last;
+        while (state.stamp() > saved.stamp() && state.token() != null && last.at() - state.at() < millis) {
+            state = Objects.requireNonNull(state.parent());
+        }
+        return state.equals(saved)
+                && WorkerEntry.of(row).paused() == WorkerEntry.of(worker).paused();
+    }
+}

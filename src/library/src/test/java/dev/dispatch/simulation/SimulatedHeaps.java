@@ -1,0 +1,69 @@
+package dev.dispatch.simulation;
+
+import dev.dispatch.engine.cluster.HeapBudget;
+import dev.dispatch.engine.cluster.HeapUsage;
+import dev.dispatch.engine.model.RosterBytes;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.grid.roster.RosterId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The heaps of all instances. They are huge, except during {@link Fault#SMALL_HEAP}. */
+final class SimulatedHeaps {
+    static final long HUGE = 1L << 40;
+
+    long maxBytes = HUGE;
+    private final WorkerSimulation world;
+
+    SimulatedHeaps(WorkerSimulation world) {
+        this.world = world;
+    }
+
+    /** A real budget. With the bug {@code blindWith}, it sees no limit. */
+    HeapBudget budget(SimulatedInstance instance, PlantedBug blindWith) {
+        return new HeapBudget(
+                () -> CompletableFuture.completedFuture(
+                        world.bug == blindWith || maxBytes == HUGE ? HeapUsage.UNKNOWN : measure(instance.member.view)),
+                world.time::nanos);
+    }
+
+    private HeapUsage measure(SimulatedView view) {
+        Map<RosterId, RosterBytes> rosters = new HashMap<>();
+        for (int key : world.keys) {
+            SimulatedMember owner = view.owner(key);
+            WorkerRoster roster = owner == null ? null : owner.replicas[key].roster();
+            if (roster != null) {
+                rosters.put(new RosterId(SimulatedWorkers.KIND, key), roster.bytes(length -> 0));
+            }
+        }
+        List<HeapUsage.Heap> heaps = view.dataMembers().stream()
+                .map(member -> new HeapUsage.Heap(
+                        member.toString(),
+                        maxBytes,
+                        world.keys.stream()
+                                .filter(key -> view.replicas().get(key).contains(member))
+                                .collect(Collectors.toSet()),
+                        0))
+                .toList();
+        return new HeapUsage(rosters, heaps, 2);
+    }
+
+    /** Blocks for so long, and checks meanwhile that the states of each instance fit into its heap. */
+    void checkFor(int millis) {
+        for (int passed = 0; passed < millis; passed += 100) {
+            world.time.sleep(100);
+            for (SimulatedInstance instance : world.instances) {
+                long bytes = Stream.of(instance.member.replicas)
+                        .flatMap(replica -> replica.workers().stream())
+                        .mapToLong(worker -> WorkerEntry.of(worker).state().length)
+                        .sum();
+                world.require(Invariant.HEAP_IS_BOUNDED, bytes <= maxBytes, () -> instance + " holds " + bytes);
+            }
+        }
+    }
+}
