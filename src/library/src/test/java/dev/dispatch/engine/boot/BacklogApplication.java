@@ -1,6 +1,7 @@
 package dev.dispatch.engine.boot;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.measure.MeasurePool;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Recurring;
@@ -24,14 +25,14 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** An application on PostgreSQL with slow turns, and with quick work that should not wait for them. */
 @ImportAutoConfiguration(WorkersAutoConfiguration.class)
-class BacklogApplication {
+public class BacklogApplication {
     /** The state of an account whose turn is due. */
-    static final String DUE = "due";
+    public static final String DUE = "due";
 
     /** The state of an account whose turn is due, and holds a connection until it gets the advisory lock 1. */
     static final String LOCKING = "locking";
 
-    record Deposit() implements WorkerMessage<String> {}
+    public record Deposit() implements WorkerMessage<String> {}
 
     /** A turn takes a second, and a message takes one query. */
     record Accounts(JdbcTemplate sql) implements Receiver<String, Deposit> {
@@ -58,7 +59,7 @@ class BacklogApplication {
     }
 
     /** Notes the {@link System#nanoTime} after each query. */
-    record Ticker(JdbcTemplate sql, List<Long> ticks) {
+    public record Ticker(JdbcTemplate sql, List<Long> ticks) {
         @Recurring(every = "1s")
         public void tick() {
             sql.execute("SELECT 1");
@@ -67,7 +68,7 @@ class BacklogApplication {
     }
 
     /** Starts an instance of the cluster that begins at this port. */
-    static ConfigurableApplicationContext start(int port, String database, String... arguments) {
+    public static ConfigurableApplicationContext start(int port, String database, String... arguments) {
         return new SpringApplicationBuilder(BacklogApplication.class)
                 .web(WebApplicationType.NONE)
                 .registerShutdownHook(false)
@@ -83,7 +84,7 @@ class BacklogApplication {
     }
 
     /** Enlists workers whose names are their state and a number, such as "due 0". */
-    static void enlist(Workers<String> workers, int count, String state) {
+    public static void enlist(Workers<String> workers, int count, String state) {
         workers.enlist(IntStream.range(0, count)
                 .boxed()
                 .collect(Collectors.toMap(number -> state + " " + number, number -> state)));

@@ -26,23 +26,23 @@ import org.springframework.util.Assert;
  * content security policy and its own JSON format.
  */
 @EnableAutoConfiguration
-class DeviceApplication {
-    static final String CONSOLE = "/shop/mvc/dispatch";
+public class DeviceApplication {
+    public static final String CONSOLE = "/shop/mvc/dispatch";
 
     /** Turns fail while the address is empty or in 10.9.0.0/16. */
-    record Device(String address, long pollCount) {}
+    public record Device(String address, long pollCount) {}
 
     /** Turns ignore interrupts, and end when {@link #printed} is complete. */
-    record Report(int pages) {}
+    public record Report(int pages) {}
 
-    final CompletableFuture<Boolean> printed = new CompletableFuture<>();
+    public final CompletableFuture<Boolean> printed = new CompletableFuture<>();
 
-    static ConfigurableApplicationContext start(String... arguments) {
+    public static ConfigurableApplicationContext start(String... arguments) {
         return builder(FreePorts.first()).run(arguments);
     }
 
     /** An instance of the cluster that begins at this port. */
-    static SpringApplicationBuilder builder(int port) {
+    public static SpringApplicationBuilder builder(int port) {
         return new SpringApplicationBuilder(DeviceApplication.class)
                 .registerShutdownHook(false)
                 .properties(
@@ -65,16 +65,16 @@ class DeviceApplication {
                         "springdoc.api-docs.enabled=false");
     }
 
-    static int port(ConfigurableApplicationContext application) {
+    public static int port(ConfigurableApplicationContext application) {
         return application.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
     }
 
     @SuppressWarnings("unchecked") // the name of a bean says its kind
-    static <S> Workers<S> workers(ApplicationContext application, String kind) {
+    public static <S> Workers<S> workers(ApplicationContext application, String kind) {
         return application.getBean(kind + "Workers", Workers.class);
     }
 
-    static void terminateAll(ApplicationContext application) {
+    public static void terminateAll(ApplicationContext application) {
         for (KindClient<?> kind :
                 application.getBean(WorkerEngine.class).kinds().values()) {
             if (!kind.kind().isRecurring()) {
@@ -84,7 +84,7 @@ class DeviceApplication {
     }
 
     /** Opens a page of the console by way of the login form. */
-    static void logIn(Browser browser, String path) {
+    public static void logIn(Browser browser, String path) {
         browser.visit(CONSOLE + path);
         browser.find("#username").sendKeys("user");
         browser.find("#password").sendKeys("secret");

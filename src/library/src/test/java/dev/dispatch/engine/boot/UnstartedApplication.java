@@ -26,8 +26,8 @@ import org.springframework.test.util.ReflectionTestUtils;
     WorkersWebConfiguration.class,
     WorkersHealthConfiguration.class
 })
-class UnstartedApplication {
-    static SpringApplicationBuilder builder() {
+public class UnstartedApplication {
+    public static SpringApplicationBuilder builder() {
         return new SpringApplicationBuilder(UnstartedApplication.class)
                 .web(WebApplicationType.NONE)
                 .registerShutdownHook(false)
@@ -37,7 +37,7 @@ class UnstartedApplication {
                         "logging.level.dev.dispatch.grid.settings=warn");
     }
 
-    static SpringApplicationBuilder builder(Map<String, Object> variables) {
+    public static SpringApplicationBuilder builder(Map<String, Object> variables) {
         return builder().environment(environment(variables));
     }
 

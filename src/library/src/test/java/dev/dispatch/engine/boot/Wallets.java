@@ -18,26 +18,26 @@ import org.springframework.util.Assert;
 /** Adds a kind with messages, and a job that always fails, to the {@link DeviceApplication}. */
 @Kind("wallets")
 @PropertySource("classpath:wallets.properties")
-class Wallets implements Receiver<Wallets.Wallet, Wallets.Deposit> {
-    static final String ARGUMENT = "--spring.main.sources=" + Wallets.class.getName();
+public class Wallets implements Receiver<Wallets.Wallet, Wallets.Deposit> {
+    public static final String ARGUMENT = "--spring.main.sources=" + Wallets.class.getName();
 
-    record Wallet(List<String> notes, boolean renews) {
-        static final Wallet EMPTY = new Wallet(List.of(), false);
-        static final Wallet RENEWING = new Wallet(List.of(), true);
+    public record Wallet(List<String> notes, boolean renews) {
+        public static final Wallet EMPTY = new Wallet(List.of(), false);
+        public static final Wallet RENEWING = new Wallet(List.of(), true);
     }
 
     /** The note "slow" waits for {@link #slow}, and "flaky" fails with a long backoff. */
-    record Deposit(String note, long cents) implements WorkerMessage<Wallet> {
+    public record Deposit(String note, long cents) implements WorkerMessage<Wallet> {
         @Override
         public String idempotencyKey() {
             return note;
         }
     }
 
-    final Semaphore slow = new Semaphore(0);
+    public final Semaphore slow = new Semaphore(0);
 
     /** While the bank is closed, turns fail and messages are rejected. */
-    volatile boolean isOpen = true;
+    public volatile boolean isOpen = true;
 
     @Override
     public Wallet receive(Wallet wallet, Deposit deposit, Turn turn) throws InterruptedException {

@@ -1,7 +1,8 @@
-package dev.dispatch.engine.boot;
+package dev.dispatch.engine.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.boot.UnstartedApplication;
 import dev.dispatch.grid.settings.UnknownSettings;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.Workers;

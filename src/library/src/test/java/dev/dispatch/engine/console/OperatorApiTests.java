@@ -1,8 +1,9 @@
-package dev.dispatch.engine.boot;
+package dev.dispatch.engine.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.engine.boot.DeviceApplication;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Schedule;
@@ -181,7 +182,7 @@ class OperatorApiTests {
 
         assertThat(ada.get("schedule").stringValue()).isEqualTo("Every 2 hours");
         assertThat(ada.get("stackTrace").stringValue())
-                .startsWith("java.lang.IllegalStateException\n\tat dev.dispatch.engine.boot.OperatorApiTests")
+                .startsWith("java.lang.IllegalStateException\n\tat dev.dispatch.engine.console.OperatorApiTests")
                 .contains("Caused by: java.net.ConnectException")
                 .doesNotContain("Ada", "RunningTurn", "Thread.run");
         JsonNode attempt = ada.at("/attempts/0");

@@ -1,5 +1,7 @@
-package dev.dispatch.engine.boot;
+package dev.dispatch.measure;
 
+import dev.dispatch.engine.boot.DeviceApplication;
+import dev.dispatch.engine.boot.EngineInternals;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.grid.registry.PageRequest;
 import dev.dispatch.grid.registry.RosterQuery;
@@ -19,7 +21,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -29,10 +30,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 
 /** Measures how a search of 200,000 states of about 1 kB delays turns, on one instance without a store. */
 public final class MeasureSearch {
@@ -48,7 +49,7 @@ public final class MeasureSearch {
     /** An order without a customer takes a turn every 20 ms, and all others sleep. */
     record Order(String customer, String items) {}
 
-    @ImportAutoConfiguration(WorkersAutoConfiguration.class)
+    @Import(EngineInternals.EngineOnly.class)
     static class Application {
         @Bean
         Worker<Order> orders() {
@@ -86,8 +87,7 @@ public final class MeasureSearch {
             lateness.reset();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5_000));
             System.out.printf("No search: turns up to %d ms late%n", lateness.get());
-            KindClient<?> kind = Objects.requireNonNull(
-                    application.getBean(WorkerEngine.class).kinds().get("orders"));
+            KindClient<?> kind = EngineInternals.kind(application, "orders");
             for (String text : List.of("c4711@example.com", "nobody", "example.com")) {
                 Filter filter = new Filter(Filter.Condition.ANY, 0, 0, text);
                 measureProcessorTime(kind, filter);

@@ -1,10 +1,13 @@
-package dev.dispatch.engine.boot;
+package dev.dispatch.engine.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.engine.boot.DeviceApplication;
 import dev.dispatch.engine.boot.DeviceApplication.Device;
 import dev.dispatch.engine.boot.DeviceApplication.Report;
+import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.engine.boot.Wallets;
 import dev.dispatch.engine.boot.Wallets.Deposit;
 import dev.dispatch.engine.boot.Wallets.Wallet;
 import dev.dispatch.testing.Slow;
@@ -150,8 +153,7 @@ class ReleasedWorkersApiTests {
 
     /** Sends a method, an address and optionally JSON. Returns the status, the media type, and each field with its type. */
     private List<String> answer(String request) {
-        String self =
-                application.getBean(WorkerEngine.class).instances().self().id().toString();
+        String self = EngineInternals.instances(application).self().id().toString();
         String[] parts = request.replace("{self}", self).split(" ", 3);
         var call = mvc.method(HttpMethod.valueOf(parts[0])).uri(URI.create(parts[1]));
         if (parts.length == 3) {

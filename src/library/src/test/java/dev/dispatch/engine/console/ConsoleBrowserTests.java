@@ -1,11 +1,14 @@
-package dev.dispatch.engine.boot;
+package dev.dispatch.engine.console;
 
 import static dev.dispatch.engine.boot.DeviceApplication.CONSOLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.engine.boot.DeviceApplication;
 import dev.dispatch.engine.boot.DeviceApplication.Device;
 import dev.dispatch.engine.boot.DeviceApplication.Report;
+import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.engine.boot.Wallets;
 import dev.dispatch.engine.boot.Wallets.Deposit;
 import dev.dispatch.engine.boot.Wallets.Wallet;
 import dev.dispatch.grid.cluster.Instance;
@@ -50,7 +53,6 @@ class ConsoleBrowserTests {
 
     private final ConfigurableApplicationContext application =
             DeviceApplication.start("--dispatch.workers.devices.retry-after=1h", Wallets.ARGUMENT);
-    private final WorkerEngine engine = application.getBean(WorkerEngine.class);
     private final Workers<Device> devices = DeviceApplication.workers(application, "devices");
 
     @BeforeEach
@@ -72,8 +74,9 @@ class ConsoleBrowserTests {
 
         try (ConfigurableApplicationContext other = DeviceApplication.start(sameCluster);
                 Browser browser = open("")) {
-            Instances others = other.getBean(WorkerEngine.class).instances();
-            String first = "[data-name='" + engine.instances().self().id() + "'] ";
+            Instances others = EngineInternals.instances(other);
+            String first = "[data-name='"
+                    + EngineInternals.instances(application).self().id() + "'] ";
             String second = "[data-name='" + others.self().id() + "'] ";
             browser.awaitText(second + "th", others.hostOf(others.self().name()));
             browser.awaitText(second + ".may-act", "Yes");

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.boot;
+package dev.dispatch.engine.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.test.Accessors;
+import dev.dispatch.engine.boot.DeviceApplication;
+import dev.dispatch.engine.boot.EngineInternals;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.member.HostName;
 import dev.dispatch.testing.Slow;
@@ -58,7 +60,7 @@ class InstancesApiTests {
                 "--dispatch.cluster.members=" + setting(first, "members"),
                 "--spring.application.version=", // else that of the test runner
                 "--spring.info.build.location=" + build.toUri());
-        other = second.getBean(WorkerEngine.class).instances();
+        other = EngineInternals.instances(second);
         mvc = MockMvcTester.create(MockMvcBuilders.webAppContextSetup((WebApplicationContext) first)
                 .build());
     }
@@ -100,7 +102,7 @@ class InstancesApiTests {
         assertThat(get().get("store").stringValue()).isEqualTo(file.toString());
         assertThat(Instant.parse(get().at("/instances/1/startedAt").stringValue()))
                 .isBetween(start, Instant.now());
-        Instances own = first.getBean(WorkerEngine.class).instances();
+        Instances own = EngineInternals.instances(first);
         assertThat(own.hostOf(other.self().name())).isEqualTo(other.host()).isEqualTo(host);
         assertThat(own.hostOf("Atlantis")).isEqualTo("Atlantis");
     }

@@ -1,8 +1,10 @@
-package dev.dispatch.engine.boot;
+package dev.dispatch.measure;
 
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.boot.DeviceApplication;
+import dev.dispatch.engine.boot.EngineInternals;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Turn;
@@ -25,10 +27,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -104,7 +106,7 @@ public final class MeasurePool {
     }
 
     @EnableTransactionManagement
-    @ImportAutoConfiguration(WorkersAutoConfiguration.class)
+    @Import(EngineInternals.EngineOnly.class)
     static class Application {
         @Bean
         HikariDataSource dataSource() {
@@ -230,7 +232,7 @@ public final class MeasurePool {
         return TimeUnit.NANOSECONDS.toMillis(nanos);
     }
 
-    static void pause(long millis) {
+    public static void pause(long millis) {
         new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, millis, TimeUnit.MILLISECONDS)
                 .join();

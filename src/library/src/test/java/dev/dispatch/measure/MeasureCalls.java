@@ -1,8 +1,10 @@
-package dev.dispatch.engine.boot;
+package dev.dispatch.measure;
 
 import static dev.dispatch.engine.boot.BacklogApplication.DUE;
 import static dev.dispatch.engine.boot.BacklogApplication.enlist;
 
+import dev.dispatch.engine.boot.BacklogApplication;
+import dev.dispatch.engine.boot.DeviceApplication;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Workers;

@@ -1,7 +1,9 @@
-package dev.dispatch.engine.boot;
+package dev.dispatch.measure;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.engine.boot.DeviceApplication;
+import dev.dispatch.engine.boot.EngineInternals;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Worker;
@@ -10,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,10 +19,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 
 /**
  * Measures {@code rate=100} with three processes: two start, a third joins, one is killed, and another one stops gracefully. The arguments
@@ -39,7 +40,7 @@ public final class MeasureRate {
 
     private MeasureRate() {}
 
-    @ImportAutoConfiguration(WorkersAutoConfiguration.class)
+    @Import(EngineInternals.EngineOnly.class)
     static class Application {
         @Bean
         Worker<String> calls() {
@@ -61,9 +62,7 @@ public final class MeasureRate {
                             "dispatch.cluster.port=" + arguments[0],
                             "dispatch.cluster.members=127.0.0.1:" + arguments[0])
                     .run();
-            RosterAccess rosters = Objects.requireNonNull(
-                            application.getBean(WorkerEngine.class).kinds().get("calls"))
-                    .rosters();
+            RosterAccess rosters = EngineInternals.kind(application, "calls").rosters();
             List<Integer> keys = rosters.keys().stream()
                     .limit(Integer.parseInt(arguments[1]))
                     .toList();

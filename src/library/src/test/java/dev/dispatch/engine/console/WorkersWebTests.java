@@ -1,10 +1,12 @@
-package dev.dispatch.engine.boot;
+package dev.dispatch.engine.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.engine.boot.DeviceApplication;
 import dev.dispatch.engine.boot.DeviceApplication.Device;
+import dev.dispatch.engine.boot.EngineInternals;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
@@ -20,8 +22,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.beans.factory.FactoryBean;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.HttpMethod;
@@ -45,7 +45,6 @@ class WorkersWebTests {
     private static final Device BROKEN = new Device("10.9.<b>7</b>", 0);
 
     private final ConfigurableApplicationContext application = DeviceApplication.start("--dispatch.web.local=true");
-    private final WorkerEngine engine = application.getBean(WorkerEngine.class);
     private final Workers<Device> devices = DeviceApplication.workers(application, "devices");
     private final MockMvcTester mvc =
             MockMvcTester.create(MockMvcBuilders.webAppContextSetup((WebApplicationContext) application)
@@ -222,7 +221,8 @@ class WorkersWebTests {
 
     @Test
     void lastActiveOrUnknownInstanceIsNotDrained() {
-        String self = "/dispatch/api/instances/" + engine.instances().self().id();
+        String self = "/dispatch/api/instances/"
+                + EngineInternals.instances(application).self().id();
 
         assertProblem(call("POST", self + "/drain"), 409, "it is the last active instance");
         assertProblem(
@@ -241,27 +241,11 @@ class WorkersWebTests {
 
     @Test
     void settingRemovesConsoleAndApi() {
-        WebApplicationContextRunner runner = new WebApplicationContextRunner()
-                .withInitializer(context ->
-                        context.getBeanFactory().registerSingleton("engine", new WorkerEngineFactory(engine)))
-                .withConfiguration(AutoConfigurations.of(WorkersWebConfiguration.class));
+        WebApplicationContextRunner runner = EngineInternals.consoleRunner(application);
 
         runner.run(context -> assertThat(context).hasSingleBean(RouterFunction.class));
         runner.withPropertyValues("dispatch.web.enabled=false")
                 .run(context -> assertThat(context).doesNotHaveBean(RouterFunction.class));
-    }
-
-    /** Lends the engine to another context, which does not stop the product of a factory. */
-    private record WorkerEngineFactory(WorkerEngine engine) implements FactoryBean<WorkerEngine> {
-        @Override
-        public WorkerEngine getObject() {
-            return engine;
-        }
-
-        @Override
-        public Class<?> getObjectType() {
-            return WorkerEngine.class;
-        }
     }
 
     private void enlist(String... names) {

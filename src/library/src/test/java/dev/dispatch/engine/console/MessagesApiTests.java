@@ -1,8 +1,10 @@
-package dev.dispatch.engine.boot;
+package dev.dispatch.engine.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.engine.boot.DeviceApplication;
+import dev.dispatch.engine.boot.Wallets;
 import dev.dispatch.engine.boot.Wallets.Deposit;
 import dev.dispatch.engine.boot.Wallets.Wallet;
 import dev.dispatch.testing.Slow;
