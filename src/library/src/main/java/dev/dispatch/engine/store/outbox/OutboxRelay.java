@@ -51,7 +51,7 @@ public final class OutboxRelay implements Relay {
     /** The same for a worker that gets rows often. Each wake-up call reads its applied rows again, until a save deletes them. */
     private static final long EARLY_SAVE_MILLIS = 20;
 
-    /** How long the relay waits for busy rosters, for each worker of a page. So it does not send pages too fast. */
+    /** How long the relay waits for busy rosters, for each worker of a page. The wait is its back pressure. */
     private static final long GRACE_MILLIS_PER_WORKER = 1;
 
     /** What the relay needs of a kind. */
@@ -181,11 +181,11 @@ public final class OutboxRelay implements Relay {
     private void collectLate(Map<RosterId, Mark> loaded) {
         for (Iterator<SentRows> each = late.iterator(); each.hasNext(); ) {
             SentRows sent = each.next();
-            needsPass = true; // this one may pass its workers by
+            needsPass = true; // this pass may skip the late workers
             if (sent.collect()) {
                 recordInPass(sent.workers);
             }
-            if (sent.isSettled(loaded.get(sent.roster))) {
+            if (sent.isSettled(loaded.get(sent.roster), clock.millis())) {
                 backoff.late.removeAll(sent.workers.keySet());
                 each.remove();
             }

@@ -14,10 +14,14 @@ import org.jspecify.annotations.Nullable;
 /** The rows of one {@link ApplyOutbox}, until their workers have the answer. Not thread-safe. */
 final class SentRows {
 
+    /** Sending rows again is safe, and is needed if their roster has moved or its saves fail. */
+    private static final long MAX_WAIT_MILLIS = 10_000;
+
     final RosterId roster;
     final Map<WorkerId, WorkerRows> workers = new LinkedHashMap<>();
 
     private final Mark from;
+    private final long sentAt;
     private final List<WorkerId> workerOfRow;
     private final CompletableFuture<long @Nullable []> answer;
     private boolean isCollected;
@@ -29,6 +33,7 @@ final class SentRows {
             CompletableFuture<long @Nullable []> answer) {
         this.roster = roster;
         this.from = command.from();
+        this.sentAt = command.now();
         this.workerOfRow = command.changes().stream()
                 .map(change -> change.row().workerId())
                 .toList();
@@ -51,11 +56,14 @@ final class SentRows {
     }
 
     /**
-     * Whether reading these workers again would repeat no work: a save has deleted the applied rows, or there are none.
+     * Whether to read these workers again: a save has deleted the applied rows, none were applied, or the time is up.
      *
      * @param stored the present mark of the roster; null if this instance cannot use the roster now
      */
-    boolean isSettled(@Nullable Mark stored) {
+    boolean isSettled(@Nullable Mark stored, long now) {
+        if (Math.abs(now - sentAt) >= MAX_WAIT_MILLIS) {
+            return true;
+        }
         if (stored == null) {
             return isCollected;
         }

@@ -16,19 +16,22 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.store.save.RosterRequests;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.RosterId;
-import java.time.InstantSource;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OutboxRelayTests {
     private static final RosterId ROSTER = new RosterId("mails", 0);
 
+    private long second = 100;
     private boolean isWritable = true;
 
     @ParameterizedTest
@@ -63,9 +66,7 @@ class OutboxRelayTests {
         RosterRequests requests = mock();
         when(requests.submitOnce(any(), anyLong())).thenReturn(Map.of(ROSTER, new CompletableFuture<>()));
         when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
-        OutboxRelay.Kind kind = mock();
-        when(kind.reserve(anyLong())).thenReturn(true);
-        when(kind.isWritable()).thenReturn(true);
+        OutboxRelay.Kind kind = writableKind();
         List<PendingRow> page = IntStream.rangeClosed(1, workers)
                 .mapToObj(id -> row("worker-" + id, id, false))
                 .toList();
@@ -75,10 +76,36 @@ class OutboxRelayTests {
         verify(requests).submitOnce(any(), eq(graceMillis));
     }
 
-    private static OutboxRelay relay(List<PendingRow> page, OutboxRelay.Kind kind) {
+    @Test
+    void rowsWithoutAnAnswerAreSentAgainOnlyAfterSomeTime() {
+        RosterRequests requests = mock();
+        List<Long> sentAt = new ArrayList<>();
+        when(requests.submitOnce(any(), anyLong())).then(call -> {
+            sentAt.add(second);
+            return Map.of(ROSTER, new CompletableFuture<>());
+        });
+        when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
+        OutboxRelay relay = relay(List.of(row("Ada", 1, false)), writableKind());
+
+        for (second = 100; second < 115; second++) {
+            relay.continuePass(Map.of(ROSTER, Mark.NONE), requests);
+        }
+
+        assertThat(sentAt).containsExactly(100L, 110L);
+    }
+
+    private static OutboxRelay.Kind writableKind() {
+        OutboxRelay.Kind writable = mock();
+        when(writable.reserve(anyLong())).thenReturn(true);
+        when(writable.isWritable()).thenReturn(true);
+        return writable;
+    }
+
+    private OutboxRelay relay(List<PendingRow> page, OutboxRelay.Kind kind) {
         OutboxRelay.PageReader pages = mock();
         when(pages.readPass(any(), any())).thenReturn(OutboxPage.of(page));
-        return new OutboxRelay(pages, (rows, now) -> Set.of(), Map.of(ROSTER.kind(), kind), InstantSource.system());
+        return new OutboxRelay(
+                pages, (rows, now) -> Set.of(), Map.of(ROSTER.kind(), kind), () -> Instant.ofEpochSecond(second));
     }
 
     private static PendingRow row(String name, int id, boolean isFollowed) {
