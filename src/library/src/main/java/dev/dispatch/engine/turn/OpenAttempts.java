@@ -82,8 +82,8 @@ final class OpenAttempts {
         return tokens;
     }
 
-    boolean hasSkippedBacklog() {
-        return open().stream().anyMatch(turn -> turn.hasSkippedBacklog);
+    boolean hasAwaitedMessage() {
+        return open().stream().anyMatch(RunningTurn::isAwaitedMessage);
     }
 
     boolean hasSuspect() {

@@ -89,7 +89,7 @@ final class RosterLink {
         return inFlight == null && mayRequestTurns() && forecast.nextCallAt() <= now;
     }
 
-    /** Now and then false during a flood of calls, which would otherwise take all exchanges from this roster's turns. */
+    /** False after many skips in a row, so that a flood of calls cannot starve the turns of this roster. */
     boolean maySkipBacklog() {
         return skipsInARow < MAX_SKIPS_IN_A_ROW;
     }
@@ -144,10 +144,10 @@ final class RosterLink {
         return (request != null && request.takesSuspect()) || attempts.hasSuspect();
     }
 
-    /** Whether this instance has, or has asked for, an attempt that skips the backlog. */
-    boolean skipsBacklog() {
+    /** Whether this instance has, or has asked for, a message for which a caller waits. */
+    boolean servesCaller() {
         Exchange.Request request = awaitedRequest();
-        return (request != null && request.skipsBacklog()) || attempts.hasSkippedBacklog();
+        return (request != null && request.skipsBacklog()) || attempts.hasAwaitedMessage();
     }
 
     /** How long the oldest due turn has been unable to begin, in milliseconds. Must be called about once a second. */

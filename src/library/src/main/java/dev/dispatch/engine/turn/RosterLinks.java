@@ -117,8 +117,8 @@ final class RosterLinks {
         return byKey.values().stream().anyMatch(RosterLink::runsSuspect);
     }
 
-    boolean skipsBacklog() {
-        return byKey.values().stream().anyMatch(RosterLink::skipsBacklog);
+    boolean servesCaller() {
+        return byKey.values().stream().anyMatch(RosterLink::servesCaller);
     }
 
     int requestedTurns() {

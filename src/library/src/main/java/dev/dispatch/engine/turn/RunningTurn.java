@@ -98,8 +98,7 @@ final class RunningTurn<S> implements Turn {
     boolean run(@Nullable PoolTicket ticket) {
         poolTicket = ticket;
         if (ticket != null) {
-            Message message = message();
-            ticket.beginTurn(kind.isRecurring() ? name() : null, message != null && message.caller() != null);
+            ticket.beginTurn(kind.isRecurring() ? name() : null, isAwaitedMessage());
         }
         startNanos = nanoTime.getAsLong();
         if (!control.begin(token(), withdrawn, clock.millis())) {
@@ -334,6 +333,12 @@ final class RunningTurn<S> implements Turn {
 
     boolean isMessage() {
         return entry.isReceiving();
+    }
+
+    /** Whether a caller waits for this message, or for a later one that has pulled it out of the backlog. */
+    boolean isAwaitedMessage() {
+        Message message = message();
+        return message != null && (message.caller() != null || hasSkippedBacklog);
     }
 
     /** The message that this attempt handles; null for a scheduled turn. */

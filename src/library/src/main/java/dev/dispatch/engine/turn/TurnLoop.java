@@ -207,13 +207,13 @@ public final class TurnLoop<S> {
         if (called.isEmpty() || !mayCallsSkipBacklog()) {
             return capacity;
         }
-        if (capacity == 0 && executor.hasSpareThread(links) && !links.skipsBacklog()) {
+        if (capacity == 0 && executor.hasSpareThread(links) && !links.servesCaller()) {
             // The turns wait for connections, but calls have their own lane at the pool. So one call at a time can run
             fetch(called.get(0), 1, true, now);
         }
         int left = capacity;
         for (RosterLink link : called) {
-            if (left > 0) {
+            if (left > 0 && callBudget.isAvailable()) {
                 left -= fetch(link, Math.min(left, share), link.maySkipBacklog(), now);
             }
         }
@@ -221,9 +221,7 @@ public final class TurnLoop<S> {
     }
 
     private boolean mayCallsSkipBacklog() {
-        return phase.takesScheduledTurns()
-                && callBudget.isAvailable()
-                && client.instances().allKnow(ProtocolFeature.CALLS_SKIP_BACKLOG);
+        return phase.takesScheduledTurns() && client.instances().allKnow(ProtocolFeature.CALLS_SKIP_BACKLOG);
     }
 
     /** Sends an exchange with a request for turns, and returns how much of the capacity it has reserved. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.console.DelaySurvey;
+import dev.dispatch.engine.turn.Delay;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
@@ -14,6 +15,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 @Slow
@@ -38,10 +40,17 @@ class BacklogInClusterTests {
             List<Long> ticks =
                     application.getBean(BacklogApplication.Ticker.class).ticks();
             int ticksBefore = ticks.size();
+            accounts.enlist("Bob", BacklogApplication.LOCKING);
+            var bob = CompletableFuture.supplyAsync(() -> accounts.call("Bob", new BacklogApplication.Deposit()));
+            await().untilAsserted(() -> assertThat(delays.read())
+                    .flatMap(Delay::connections)
+                    .anyMatch(wait -> wait.worker().equals("Bob")));
 
             assertThat(accounts.call("Ada", new BacklogApplication.Deposit())).isEqualTo("idle, paid");
 
             await().until(() -> ticks.size() > ticksBefore);
+            lock.execute("SELECT pg_advisory_unlock(1)");
+            assertThat(bob.join()).isEqualTo("locking, billed, paid");
         }
     }
 

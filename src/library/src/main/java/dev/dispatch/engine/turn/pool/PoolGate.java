@@ -16,8 +16,8 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <ol>
  *   <li>A turn enters while more than a fifth of the pool is free. That fifth is the share of the application.
- *   <li>If there are several lanes, the last connection of the turns' share is reserved for lanes that hold none. So
- *       slow turns cannot starve the other lanes.
+ *   <li>If there are several lanes, the last connection of the turns' share is reserved for lanes that have short
+ *       turns, or no turn inside. So slow turns cannot starve the other lanes.
  *   <li>A slow turn can take the reserve too, because nobody knows its length beforehand. So a lane with short turns
  *       may borrow one connection of the application, if that leaves the application another one.
  *   <li>One turn for every four connections may always be inside, so that a busy application cannot stop all turns.
@@ -36,7 +36,7 @@ public final class PoolGate {
     /** The first turns of a lane need longer to arrive, because they load classes and may start the pool. */
     private static final long COLD_ARRIVAL_MILLIS = 3_000;
 
-    /** A lane that has taken the reserve still holds it if its next turn waits for this long. */
+    /** If a lane's next turn waits this long, the lane counts as keeping the reserve. */
     private static final long QUICK_QUERY_MILLIS = 100;
 
     /** A short turn ends within this time after it has entered. */
@@ -173,12 +173,14 @@ public final class PoolGate {
     private boolean mayTakeReserve(Lane lane, int share, int size) {
         if (lane.inside > 0) {
             // If a lane has more turns inside than the pool has connections, its turns do not keep their connections
-            return expectedUse < share && (lane.returnsReserve || lane.inside > size);
+            return expectedUse < share && (lane.hasShortTurns || lane.returnsReserve || lane.inside > size);
         }
         // The application's connections do not use up the reserve: their threads may wait for this very turn
         int heldByTurns = Math.min(turnsInside, expectedUse);
         int borrowable = lane.hasShortTurns && size - share > 1 ? 1 : 0;
-        return expectedUse < size && heldByTurns < share + borrowable;
+        // A turn may need a second connection. So the last one stays free, unless callers hold theirs until turns end
+        int usable = callers.isEmpty() ? size - 1 : size;
+        return expectedUse < Math.max(1, usable) && heldByTurns < share + borrowable;
     }
 
     /** Trusts a lower count of the pool only when the last turn has had time to take its connection. */

@@ -112,7 +112,7 @@ public final class PoolLimit {
 
     private int grownLimit(int openTurns, int passed, int ended) {
         if (2 * passed <= limit && openTurns >= limit && wasLastTurnLight) {
-            // Most turns travel to or from their rosters. Results are rare if exchanges are slow, so do not await them
+            // Turns in transit use up the limit. Slow exchanges bring few results, so it grows without them
             return FAST_GROWTH * limit;
         }
         return Math.max(2 * passed, openTurns + ended >= limit ? limit + ended : limit);

@@ -59,10 +59,9 @@ class PoolGateTests {
 
     @ParameterizedTest
     @CsvSource({"1, 1, 0", "2, 1, 0", "3, 1, 1", "5, 3, 1", "10, 7, 1", "50, 39, 1"})
-    void kindThatTurnsSlowLeavesTheReserve(int connections, int taken, int reserve) {
+    void slowKindLeavesTheReserve(int connections, int taken, int reserve) {
         size = connections;
         PoolGate.Lane other = lane();
-        assertThat(takesShortTurn(imports)).isTrue();
 
         assertThat(fill(imports)).isEqualTo(taken);
         assertThat(fill(other)).isEqualTo(reserve);
@@ -72,9 +71,30 @@ class PoolGateTests {
     void connectionsOfTheApplicationDoNotUseUpTheReserve() {
         PoolGate.Lane other = lane();
         fill(imports);
-        active += 2;
+        active++;
 
         assertThat(takesShortTurn(other)).isTrue();
+    }
+
+    @Test
+    void manyLanesLeaveAConnectionForANestedTransaction() {
+        active = 2;
+
+        for (int job = 0; job < 10; job++) {
+            active += gate.tryEnter(lane()) ? 1 : 0;
+        }
+
+        assertThat(active).isEqualTo(9);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 2", "4, 3", "10, 8"})
+    void quickKindKeepsTheWholeShare(int connections, int share) {
+        size = connections;
+        PoolGate.Lane quick = lane();
+        takesShortTurn(quick);
+
+        assertThat(fill(quick)).isEqualTo(share);
     }
 
     @Test
