@@ -2,7 +2,7 @@ package com.example.patterns;
 
 import com.example.patterns.BatchJoin.Batch;
 import com.example.patterns.DelayedMessage.Reminder;
-import com.example.patterns.LongJob.Audit;
+import com.example.patterns.LongTask.Audit;
 import com.example.patterns.TenantLimit.Tenant;
 import com.example.patterns.TripSaga.Trip;
 import dev.dispatch.worker.MailboxFullException;

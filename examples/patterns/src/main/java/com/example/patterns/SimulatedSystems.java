@@ -11,7 +11,7 @@ import org.springframework.stereotype.Component;
 
 /** Plays the systems that the patterns call. It only logs and waits, and some requests always fail. */
 @Component
-class SimulatedSystems implements TenantLimit.Exporter, BatchJoin.Mailer, TripSaga.Agency, LongJob.Ledger {
+class SimulatedSystems implements TenantLimit.Exporter, BatchJoin.Mailer, TripSaga.Agency, LongTask.Ledger {
     private static final Logger log = LoggerFactory.getLogger(SimulatedSystems.class);
 
     private final Duration latency;

@@ -65,7 +65,7 @@ class PatternsIT {
         assertJoin();
         assertSagas();
         assertDelayedMessages();
-        assertLongJob();
+        assertLongTask();
     }
 
     /** Pauses Acme meanwhile, so that its backlog does not depend on the speed of the machine. */
@@ -185,7 +185,7 @@ class PatternsIT {
         }
     }
 
-    private void assertLongJob() throws IOException {
+    private void assertLongTask() throws IOException {
         patiently().until(() -> cluster.get("/audits/ledger").get("pagesDone").asInt() == PAGES);
 
         assertThat(cluster.get("/audits/ledger").get("cents").asInt())

@@ -8,7 +8,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.util.Assert;
 
 /**
- * A long job in steps: an audit adds up a ledger, one page in each turn. The state is its progress, and at the end its
+ * A long task in steps: an audit adds up a ledger, one page in each turn. The state is its progress, and at the end its
  * result.
  *
  * <p>Needs {@code dispatch.workers.audits.await-store=true}, so that even a crash of all instances repeats at most one
@@ -16,7 +16,7 @@ import org.springframework.util.Assert;
  */
 @Component
 @Kind("audits")
-class LongJob implements Worker<LongJob.Audit> {
+class LongTask implements Worker<LongTask.Audit> {
     interface Ledger {
         long centsOnPage(String audit, int page) throws Exception;
     }
@@ -34,7 +34,7 @@ class LongJob implements Worker<LongJob.Audit> {
 
     private final Ledger ledger;
 
-    LongJob(Ledger ledger) {
+    LongTask(Ledger ledger) {
         this.ledger = ledger;
     }
 

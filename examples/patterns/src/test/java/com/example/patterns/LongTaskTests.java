@@ -9,15 +9,15 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import com.example.patterns.LongJob.Audit;
+import com.example.patterns.LongTask.Audit;
 import dev.dispatch.worker.TestWorkers;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-class LongJobTests {
-    private final LongJob.Ledger ledger = mock();
-    private final TestWorkers<Audit> audits = new TestWorkers<>(new LongJob(ledger), Audit.class, Instant.now());
+class LongTaskTests {
+    private final LongTask.Ledger ledger = mock();
+    private final TestWorkers<Audit> audits = new TestWorkers<>(new LongTask(ledger), Audit.class, Instant.now());
 
     @Test
     void interruptRepeatsOnePageAndTheResultStays() throws Exception {
