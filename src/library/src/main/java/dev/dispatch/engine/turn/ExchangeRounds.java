@@ -1,12 +1,14 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.grid.roster.Roster;
+
 /**
  * Batches the exchanges of a busy kind into rounds, because an exchange costs about the same whatever it carries. A turn or result
  * that becomes due after a round waits for the next round. The busier the kind, the further apart are its rounds, and a quiet kind
  * has none. A backlog does not wait either, because its turns were already due in the last round.
  *
  * <p>Rounds are for deadlines. A message, or a turn that a caller has just made due, gets an {@linkplain
- * RosterForecast#planExtraRound extra round} for its roster alone.
+ * #planExtraRound extra round} for its roster alone.
  *
  * <p>Nobody waits for most results. So even in a quiet kind, a result waits briefly for an exchange that later turns need anyway.
  *
@@ -24,10 +26,20 @@ final class ExchangeRounds {
      */
     private static final int QUIET_TURNS = 20;
 
+    /** A turn counts as due at once up to this time ahead, because the clock of its caller can differ. */
+    private static final long AT_ONCE_MILLIS = 20;
+
+    /** Beyond this many extra rounds a second, those of all rosters are aligned, so that a flood shares exchanges and packets. */
+    private static final int QUIET_EXTRA_ROUNDS = 130;
+
+    private static final int EXTRA_ROUNDS_PER_MILLI_OF_ALIGNMENT = 2;
+    private static final long MAX_ALIGNMENT_MILLIS = 100;
+
     private static final long WINDOW_MILLIS = 1_000;
 
     private static final class Window {
         int turns;
+        int extraRounds;
         long shortestPause = Long.MAX_VALUE;
     }
 
@@ -59,6 +71,18 @@ final class ExchangeRounds {
             roundAt = now;
         }
         return roundAt;
+    }
+
+    /** Returns the time of the extra round for a caller's deadline; {@link Roster#NEVER} unless it is due at once. */
+    long planExtraRound(long dueAt, long now) {
+        if (dueAt > now + AT_ONCE_MILLIS) {
+            return Roster.NEVER;
+        }
+        slide(now);
+        present.extraRounds++;
+        int excess = Math.max(0, previous.extraRounds - QUIET_EXTRA_ROUNDS);
+        long alignment = Math.min(MAX_ALIGNMENT_MILLIS, 1 + excess / EXTRA_ROUNDS_PER_MILLI_OF_ALIGNMENT);
+        return dueAt + Math.floorMod(-dueAt, alignment);
     }
 
     /** The deadline to give to a result. Its worker cannot take the next turn before the result is delivered. */

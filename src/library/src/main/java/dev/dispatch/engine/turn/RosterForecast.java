@@ -5,9 +5,6 @@ import dev.dispatch.grid.roster.Roster;
 
 /** What this instance knows about the due turns of one roster, from its answers, announcements and sweeps. Not thread-safe. */
 final class RosterForecast {
-    /** A turn counts as due at once up to this time ahead, because the clock of its caller can differ. */
-    private static final long AT_ONCE_MILLIS = 20;
-
     private boolean isLoaded;
     private long nextTurnAt = Roster.NEVER;
     private long nextCallAt = Roster.NEVER;
@@ -45,11 +42,8 @@ final class RosterForecast {
         return nextTurnAt <= Math.max(time, lastExtraRoundAt);
     }
 
-    /** Plans an extra round if a caller's deadline is due at once. */
-    void planExtraRound(long dueAt, long now) {
-        if (dueAt <= now + AT_ONCE_MILLIS) {
-            nextExtraRoundAt = Math.min(nextExtraRoundAt, dueAt);
-        }
+    void planExtraRound(long time) {
+        nextExtraRoundAt = Math.min(nextExtraRoundAt, time);
     }
 
     /** Begins the extra round if it is due. Returns the time of the next one. */

@@ -301,10 +301,10 @@ final class RosterLink {
     }
 
     /** Notes a deadline that the roster has announced after an exchange. If a newer exchange has begun, its answer brings that deadline. */
-    void onAnnouncement(long tokenOfExchange, long dueAt, long now) {
-        forecast.planExtraRound(dueAt, now);
+    void onAnnouncement(long tokenOfExchange, long dueAt, long extraRoundAt) {
+        forecast.planExtraRound(extraRoundAt);
         if (tokenOfExchange == latestToken) {
-            forecast.expectTurnAt(Math.max(dueAt, now));
+            forecast.expectTurnAt(dueAt);
         }
     }
 

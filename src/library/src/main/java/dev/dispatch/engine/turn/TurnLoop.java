@@ -332,7 +332,11 @@ public final class TurnLoop<S> {
         return new Exchange.Watcher() {
             @Override
             public void dueAt(long time) {
-                events.execute(() -> link.onAnnouncement(tokenOfExchange, time, clock.millis()));
+                events.execute(() -> {
+                    long now = clock.millis();
+                    long dueAt = Math.max(time, now);
+                    link.onAnnouncement(tokenOfExchange, dueAt, rounds.planExtraRound(dueAt, now));
+                });
             }
 
             @Override

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.simulation.VirtualTime;
+import java.util.HashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -74,5 +76,23 @@ class ExchangeRoundsTests {
         rounds.advance(NOW + 2_000, NOW + 2_000);
 
         assertThat(rounds.nextRoundAt()).isEqualTo(NOW + 2_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 125, 0", "1, 11, 99"})
+    void extraRoundsAreAlignedOnlyUnderAFlood(int gapMillis, int roundsPerSecond, long longestWait) {
+        ExchangeRounds flooded = new ExchangeRounds();
+        Set<Long> times = new HashSet<>();
+        long longest = 0;
+        for (long time = 10_000; time < 12_000; time += gapMillis) {
+            long extraRoundAt = flooded.planExtraRound(time, time);
+            if (time >= 11_000) {
+                times.add(extraRoundAt);
+                longest = Math.max(longest, extraRoundAt - time);
+            }
+        }
+
+        assertThat(times).hasSize(roundsPerSecond);
+        assertThat(longest).isEqualTo(longestWait);
     }
 }
