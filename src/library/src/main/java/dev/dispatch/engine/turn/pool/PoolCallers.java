@@ -51,10 +51,6 @@ final class PoolCallers {
         }
     }
 
-    synchronized boolean isEmpty() {
-        return callers.isEmpty();
-    }
-
     /** Whether a caller may send its message. The only caller always may, so that a pool of one connection works. */
     synchronized boolean maySend(CallerLimit.Wait caller) {
         if (!severalHoldAllConnections() || !failsFast(caller.kind())) {

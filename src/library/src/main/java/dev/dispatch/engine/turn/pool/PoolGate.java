@@ -150,8 +150,8 @@ public final class PoolGate {
         int reserve = lanes.size() > 1 && share > 1 ? 1 : 0;
         updateExpectedUse(pool.active().getAsInt() + pool.waiting().getAsInt(), now);
 
-        boolean hasRoom = expectedUse < share - reserve || turnsInside < guaranteedTurns();
-        if (!hasRoom && !mayTakeReserve(lane, share, size)) {
+        boolean hasRoom = expectedUse < share - reserve;
+        if (!hasRoom && turnsInside >= guaranteedTurns() && !mayTakeReserve(lane, share, size)) {
             lane.refusedSince = lane.refusedSince == 0 ? now : lane.refusedSince;
             lane.returnsReserve &= Math.abs(now - lane.refusedSince) < QUICK_QUERY_MILLIS;
             return false;
@@ -178,9 +178,8 @@ public final class PoolGate {
         // The application's connections do not use up the reserve: their threads may wait for this very turn
         int heldByTurns = Math.min(turnsInside, expectedUse);
         int borrowable = lane.hasShortTurns && size - share > 1 ? 1 : 0;
-        // A turn may need a second connection. So the last one stays free, unless callers hold theirs until turns end
-        int usable = callers.isEmpty() ? size - 1 : size;
-        return expectedUse < Math.max(1, usable) && heldByTurns < share + borrowable;
+        // The last connection stays free, because a turn may need a second one
+        return expectedUse < Math.max(1, size - 1) && heldByTurns < share + borrowable;
     }
 
     /** Trusts a lower count of the pool only when the last turn has had time to take its connection. */
@@ -192,6 +191,10 @@ public final class PoolGate {
     }
 
     private synchronized void release(Lane lane, long millisInside) {
+        if (expectedUse >= turnsInside) {
+            // All turns may have kept their connections, so the one that is free now says nothing about other lanes
+            lanes.forEach(each -> each.returnsReserve &= each == lane);
+        }
         lane.hasShortTurns = millisInside < SHORT_TURN_MILLIS;
         lane.isWarm = true;
         lane.inside--;

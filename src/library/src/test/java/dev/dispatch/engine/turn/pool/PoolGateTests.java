@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 import java.time.Instant;
 import java.util.List;
@@ -134,9 +135,51 @@ class PoolGateTests {
     }
 
     @Test
+    void callerThatHoldsAConnectionLeavesTheLastOneFree() {
+        PoolGate.Lane quick = gate.newLane("", Set.of(), true);
+        fill(quick);
+        gate.callers.add(mock());
+        active++;
+
+        assertThat(gate.tryEnter(gate.newLane("", Set.of(), true))).isFalse();
+    }
+
+    @Test
+    void importsDoNotInheritTheReserveFromQuickTurnsThatEnd() {
+        PoolGate.Lane quick = gate.newLane("", Set.of(), true);
+        fill(quick);
+
+        for (int ended = 0; ended < 8; ended++) {
+            end(quick, 1);
+            active += gate.tryEnter(imports) ? 1 : 0;
+        }
+
+        assertThat(active).isEqualTo(7);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1", "10, 7"})
+    void turnsThatGoOnWithoutTheirConnectionsPassABusyApplication(int connections, int ofApplication) {
+        size = connections;
+        active = ofApplication;
+        PoolGate.Lane brief = lane();
+        takesSlowTurn(brief);
+
+        for (int turn = 0; turn < 256; turn++) {
+            assertThat(gate.tryEnter(brief)).isTrue();
+            now += 2;
+        }
+    }
+
+    private void takesSlowTurn(PoolGate.Lane lane) {
+        assertThat(gate.tryEnter(lane)).isTrue();
+        lane.leave(IMPORT_MILLIS);
+    }
+
+    @Test
     void turnsThatGoOnWithoutTheirConnectionsShareTheReserve() {
         PoolGate.Lane brief = lane();
-        takesShortTurn(brief);
+        takesSlowTurn(brief);
         fill(imports);
 
         for (int turn = 0; turn < 256; turn++) {
