@@ -86,6 +86,10 @@ final class OpenAttempts {
         return open().stream().anyMatch(RunningTurn::isAwaitedMessage);
     }
 
+    boolean hasSkippedBacklog() {
+        return open().stream().anyMatch(turn -> turn.hasSkippedBacklog);
+    }
+
     boolean hasSuspect() {
         return open().stream().anyMatch(RunningTurn::isSuspect);
     }

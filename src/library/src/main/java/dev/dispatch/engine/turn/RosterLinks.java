@@ -121,6 +121,10 @@ final class RosterLinks {
         return byKey.values().stream().anyMatch(RosterLink::servesCaller);
     }
 
+    boolean hasSkippedBacklog() {
+        return byKey.values().stream().anyMatch(link -> link.attempts.hasSkippedBacklog());
+    }
+
     int requestedTurns() {
         return byKey.values().stream().mapToInt(RosterLink::requestedTurns).sum();
     }

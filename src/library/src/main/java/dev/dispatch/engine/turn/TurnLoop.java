@@ -207,8 +207,7 @@ public final class TurnLoop<S> {
         if (called.isEmpty() || !mayCallsSkipBacklog()) {
             return capacity;
         }
-        if (capacity == 0 && executor.hasSpareThread(links) && !links.servesCaller()) {
-            // The turns wait for connections, but calls have their own lane at the pool. So one call at a time can run
+        if (capacity == 0 && mayCallExceedCapacity()) {
             fetch(called.get(0), 1, true, now);
         }
         int left = capacity;
@@ -218,6 +217,14 @@ public final class TurnLoop<S> {
             }
         }
         return left;
+    }
+
+    /** If turns wait for connections, one call at a time can still run, because calls have their own lane at the pool. */
+    private boolean mayCallExceedCapacity() {
+        // Calls also pull overdue turns forward, and those would use up the capacity for good
+        return executor.hasSpareThread(links)
+                && !links.servesCaller()
+                && (callBudget.isAvailable() || !links.hasSkippedBacklog());
     }
 
     private boolean mayCallsSkipBacklog() {

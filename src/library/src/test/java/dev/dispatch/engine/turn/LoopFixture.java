@@ -21,6 +21,7 @@ import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.state.MessageCodec;
 import dev.dispatch.engine.model.state.StateCodec;
+import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Permit;
@@ -87,6 +88,7 @@ final class LoopFixture {
     UnaryOperator<WorkerKind<String>> variant = UnaryOperator.identity();
     Function<Exchange.Answer, CompletionStage<Exchange.Answer>> network = CompletableFuture::completedStage;
     Executor threads = Runnable::run;
+    List<PoolGate> pools = List.of();
     Permit permit = Permit.ALWAYS;
 
     @Nullable
@@ -158,7 +160,7 @@ final class LoopFixture {
                 committer,
                 () -> Instant.ofEpochMilli(now),
                 task -> threads.execute(task),
-                List.of(),
+                pools,
                 null,
                 mock(),
                 error -> {
