@@ -41,7 +41,8 @@ final class OutboxIndex {
     private static final int SMALL_BYTES = PageBuilder.MAX_BYTES / (OutboxRelay.PAGE + 1);
 
     private static final String SELECT_NAMED = """
-            SELECT %s, octet_length(o.state) AS bytes, CASE WHEN octet_length(o.state) <= %s THEN o.state END AS state \
+            SELECT %s, octet_length(o.state) AS bytes, \
+            CASE WHEN o.kind IN (:kinds) AND octet_length(o.state) <= %s THEN o.state END AS state \
             FROM dispatch_outbox o WHERE o.name IN (:names) ORDER BY o.name, o.kind, o.id""".formatted(ROW_COLUMNS, SMALL_BYTES);
 
     private static final String SUMMARIZE = """
@@ -105,15 +106,19 @@ final class OutboxIndex {
     }
 
     /**
-     * The entries with the names of these workers, and their rows if those are small. The query does not filter by
-     * kind, so the limit also bounds how many entries it scans.
+     * The entries with the names of these workers, and their rows if those are small. The query also returns the entries
+     * of other kinds, so the limit also bounds how many entries it scans.
      */
     List<Entry> entries(Set<WorkerId> workers, int limit) {
+        Set<String> kinds =
+                workers.stream().map(worker -> worker.roster().kind()).collect(Collectors.toSet());
         return jdbc.sql(SELECT_NAMED + dialect.limit(limit))
                 .param("names", workers.stream().map(WorkerId::name).toList())
+                .param("kinds", kinds)
                 .query((row, index) -> {
                     long bytes = row.getLong("bytes");
-                    return entry(row, bytes, bytes <= SMALL_BYTES ? OutboxColumns.read(row) : null);
+                    boolean isWhole = bytes <= SMALL_BYTES && kinds.contains(row.getString("kind"));
+                    return entry(row, bytes, isWhole ? OutboxColumns.read(row) : null);
                 })
                 .list();
     }

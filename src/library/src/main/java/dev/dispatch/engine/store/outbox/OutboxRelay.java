@@ -54,6 +54,9 @@ public final class OutboxRelay implements Relay {
     /** How long the relay waits for busy rosters, for each worker of a page. The wait is its back pressure. */
     private static final long GRACE_MILLIS_PER_WORKER = 1;
 
+    /** Rows stay in memory while their answer is late. Beyond this size, further late rows count as refused. */
+    private static final long MAX_LATE_BYTES = 2L * PageBuilder.MAX_BYTES;
+
     /** What the relay needs of a kind. */
     public interface Kind {
 
@@ -283,11 +286,19 @@ public final class OutboxRelay implements Relay {
         requests.submitOnce(commands, graceMillis).forEach((id, answer) -> {
             SentRows sent = new SentRows(id, Objects.requireNonNull(commands.get(id)), workers, answer);
             if (!sent.collect()) {
-                late.add(sent);
-                backoff.late.addAll(sent.workers.keySet());
-                needsPass = true;
+                keepLate(sent);
             }
         });
+    }
+
+    private void keepLate(SentRows sent) {
+        if (late.stream().mapToLong(each -> each.bytes).sum() < MAX_LATE_BYTES) {
+            late.add(sent);
+            backoff.late.addAll(sent.workers.keySet());
+        } else {
+            sent.giveUp();
+        }
+        needsPass = true;
     }
 
     /** Reads the workers whose next row is a put, because their new deadline depends on the present one. */

@@ -33,6 +33,11 @@ public record PendingRow(
         return new WorkerId(roster, receipt.name());
     }
 
+    /** The size of its state and message. */
+    long bytes() {
+        return worker.state().length + (message == null ? 0L : message.body().length);
+    }
+
     boolean is(OutboxRow.Operation expected) {
         return operation.equals(expected.name());
     }

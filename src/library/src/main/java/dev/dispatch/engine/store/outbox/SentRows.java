@@ -20,6 +20,9 @@ final class SentRows {
     final RosterId roster;
     final Map<WorkerId, WorkerRows> workers = new LinkedHashMap<>();
 
+    /** The size of all rows of these workers, including those that the command has left out. */
+    final long bytes;
+
     private final Mark from;
     private final long sentAt;
     private final List<WorkerId> workerOfRow;
@@ -39,6 +42,7 @@ final class SentRows {
                 .toList();
         this.answer = answer;
         workerOfRow.forEach(worker -> workers.put(worker, Objects.requireNonNull(page.get(worker))));
+        this.bytes = workers.values().stream().mapToLong(WorkerRows::bytes).sum();
     }
 
     /** Passes the answer to the workers. Returns false if it has not arrived, or was collected before. */
@@ -46,13 +50,21 @@ final class SentRows {
         if (isCollected || !answer.isDone()) {
             return false;
         }
-        long[] results = answer.join();
+        record(answer.join());
+        return true;
+    }
+
+    /** Treats the rows as refused, so that a pass sends them again. */
+    void giveUp() {
+        record(null);
+    }
+
+    private void record(long @Nullable [] results) {
         for (int row = 0; row < workerOfRow.size(); row++) {
             Objects.requireNonNull(workers.get(workerOfRow.get(row)))
                     .record(results == null ? Result.WAITING : Result.values()[(int) results[row]]);
         }
         isCollected = true;
-        return true;
     }
 
     /**

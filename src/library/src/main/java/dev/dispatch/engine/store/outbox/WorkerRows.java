@@ -23,6 +23,10 @@ final class WorkerRows {
         return rows.get(0).receipt().id();
     }
 
+    long bytes() {
+        return rows.stream().mapToLong(PendingRow::bytes).sum();
+    }
+
     boolean hasNext() {
         return !mustWait && done < rows.size();
     }

@@ -94,6 +94,31 @@ class OutboxRelayTests {
         assertThat(sentAt).containsExactly(100L, 110L);
     }
 
+    @Test
+    void lateRowsBeyondTwoPagesAreNotKeptButSentAgain() {
+        RosterRequests requests = mock();
+        List<String> sent = new ArrayList<>();
+        when(requests.submitOnce(any(), anyLong())).then(call -> {
+            call.<Map<RosterId, ApplyOutbox>>getArgument(0)
+                    .values()
+                    .forEach(command ->
+                            sent.add(command.changes().get(0).row().receipt().name()));
+            return Map.of(ROSTER, new CompletableFuture<>());
+        });
+        when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
+        OutboxRelay.PageReader pages = mock();
+        OutboxRelay relay = relay(pages, writableKind());
+
+        for (String name : List.of("Ada", "Bob", "Cyd", "Ada", "Bob", "Cyd")) {
+            PendingRow large = row(name, name.charAt(0), false, new byte[PageBuilder.MAX_BYTES]);
+            when(pages.readPass(any(), any())).thenReturn(OutboxPage.of(List.of(large)));
+            relay.continuePass(Map.of(ROSTER, Mark.NONE), requests);
+            second++;
+        }
+
+        assertThat(sent).containsExactly("Ada", "Bob", "Cyd", "Cyd");
+    }
+
     private static OutboxRelay.Kind writableKind() {
         OutboxRelay.Kind writable = mock();
         when(writable.reserve(anyLong())).thenReturn(true);
@@ -104,12 +129,20 @@ class OutboxRelayTests {
     private OutboxRelay relay(List<PendingRow> page, OutboxRelay.Kind kind) {
         OutboxRelay.PageReader pages = mock();
         when(pages.readPass(any(), any())).thenReturn(OutboxPage.of(page));
+        return relay(pages, kind);
+    }
+
+    private OutboxRelay relay(OutboxRelay.PageReader pages, OutboxRelay.Kind kind) {
         return new OutboxRelay(
                 pages, (rows, now) -> Set.of(), Map.of(ROSTER.kind(), kind), () -> Instant.ofEpochSecond(second));
     }
 
     private static PendingRow row(String name, int id, boolean isFollowed) {
-        NewWorker worker = new NewWorker(name, new byte[] {'1'}, Deadline.planned(0, 1));
+        return row(name, id, isFollowed, new byte[] {'1'});
+    }
+
+    private static PendingRow row(String name, int id, boolean isFollowed, byte[] state) {
+        NewWorker worker = new NewWorker(name, state, Deadline.planned(0, 1));
         return new PendingRow(ROSTER, new OutboxReceipt(name, id, 0), "ENLIST", worker, null, 1, isFollowed, false);
     }
 }
