@@ -87,9 +87,9 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         nextReview = new IntervalTimer(nanoTime);
         requests = new RosterRequests(rosters, context::permit, failures, nanoTime);
         owned = new OwnedRosters(rosters, requests, status, nanoTime);
-        comparison = new MarkComparison(table, requests, nextReview, nanoTime);
-        repair = new LostRowRepair(maintenance, requests, comparison);
         marks = new StoredMarks(requests);
+        comparison = new MarkComparison(table, requests, marks, nextReview, nanoTime);
+        repair = new LostRowRepair(maintenance, requests, comparison);
         commit = new GroupCommit(this, context, table, requests, marks);
         saves = new SaveQueue(rosters, table, requests, commit, comparison);
         loader = new RosterLoader(this, context, table, requests, saves);

@@ -25,12 +25,19 @@ final class MarkComparison {
 
     private final FencedTable table;
     private final RosterRequests requests;
+    private final StoredMarks cachedMarks;
     private final IntervalTimer nextReview;
     private final IntervalTimer nextComparison;
 
-    MarkComparison(FencedTable table, RosterRequests requests, IntervalTimer nextReview, LongSupplier nanoTime) {
+    MarkComparison(
+            FencedTable table,
+            RosterRequests requests,
+            StoredMarks cachedMarks,
+            IntervalTimer nextReview,
+            LongSupplier nanoTime) {
         this.table = table;
         this.requests = requests;
+        this.cachedMarks = cachedMarks;
         this.nextReview = nextReview;
         this.nextComparison = new IntervalTimer(nanoTime);
     }
@@ -76,6 +83,7 @@ final class MarkComparison {
                 commands.put(id, new SaveCommand.Compare(summary.stored(), found, epoch));
             }
         });
+        cachedMarks.forget(commands.keySet());
         Map<RosterId, Integer> answers =
                 requests.submit(commands.keySet(), id -> Objects.requireNonNull(commands.get(id)));
         nextComparison.restart(answers.size() == commands.size() ? INTERVAL_MILLIS : 0);

@@ -130,6 +130,11 @@ public final class RosterRequests {
                         .toList();
     }
 
+    /** Drops the late answers to a command, so that the next request gets a new one. */
+    void forgetLate(EntryProcessor<Integer, Roster, ?> command) {
+        late.keySet().removeIf(request -> request.command().equals(command));
+    }
+
     void fireAndForget(RosterId id, EntryProcessor<Integer, Roster, ?> command) {
         var unused = rosters.submit(id, command)
                 .whenCompleteAsync(

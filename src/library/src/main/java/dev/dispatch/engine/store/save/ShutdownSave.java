@@ -75,6 +75,7 @@ final class ShutdownSave {
     private void begin(Map<RosterId, Summary> summaries, Permit permit) {
         comparison.compareIfDue(summaries, permit.epoch());
         saves.retryRejected(owned.withRejectedWorkers(), permit);
+        requests.forgetLate(new SaveCommand.QueueDeferredChanges()); // an old answer would give too low a target
         targets.clear();
         remaining.clear();
         remaining.addAll(loop.rosters.all());

@@ -311,6 +311,39 @@ class CommitLoopTests {
     }
 
     @Test
+    void shutdownThatBeginsAgainTakesNoTargetFromALateAnswer() {
+        enlist("Ada");
+        review();
+        cluster.delayAnswersTo(SaveCommand.QueueDeferredChanges.class);
+        loop.step(true);
+        cluster.deliverAnswers();
+        enlist("Bob");
+
+        rows.workers.clear();
+        cluster.received.clear();
+        loop.step(true);
+
+        assertThat(cluster.received).hasAtLeastOneElementOfType(SaveCommand.QueueDeferredChanges.class);
+        finishShutdown();
+        assertThat(rows.workers).containsOnlyKeys("Ada", "Bob");
+    }
+
+    @Test
+    void relayGetsTheMarkThatAComparisonHasFound() {
+        enlist("Ada");
+        RosterCheckpoint saved = Objects.requireNonNull(cluster.roster().checkpoint());
+        rows.commit(0, Map.of(ROSTER, saved), 0);
+        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, saved.from());
+        clearInvocations(relay);
+
+        cluster.millis += 5_000;
+        cluster.delayAnswersTo(SaveCommand.TakeCheckpoint.class);
+        review();
+
+        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, saved.to());
+    }
+
+    @Test
     void shutdownDoesNotWaitForChangesAfterItsStart() {
         enlist("Ada");
         loop.step(true);
