@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.springframework.web.servlet.function.RequestPredicates.GET;
 import static org.springframework.web.servlet.function.RequestPredicates.path;
 
+import dev.dispatch.engine.cluster.DelaySurvey;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.membership.Overview;
 import dev.dispatch.grid.cluster.DrainRefusedException;

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.cluster.KindRosters;
 import dev.dispatch.grid.roster.Roster;
 import java.util.ArrayList;

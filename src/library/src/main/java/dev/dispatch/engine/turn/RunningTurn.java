@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.model.TurnEffects;
 import dev.dispatch.engine.model.TurnResult;
 import dev.dispatch.engine.model.TurnResult.Outcome;

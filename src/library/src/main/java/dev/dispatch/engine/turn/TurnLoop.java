@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.Exchange;
@@ -45,6 +46,9 @@ public final class TurnLoop<S> {
 
     /** The interval at which timeouts are enforced and metrics are updated. */
     private static final long MONITOR_MILLIS = 1_000;
+
+    /** A shorter wait is normal for a busy kind, and is no {@link Delay}. */
+    private static final long MIN_DELAY_MILLIS = 1_000;
 
     private final WorkerKind<S> kind;
     private final KindRosterClient client;
@@ -386,7 +390,7 @@ public final class TurnLoop<S> {
         List<Delay.ConnectionWait> connections = links.connectionWaits();
         long waitMillis =
                 connections.stream().mapToLong(Delay.ConnectionWait::waitMillis).reduce(backlogMillis, Math::max);
-        if (waitMillis < Delay.MIN_MILLIS || !phase.takesScheduledTurns()) {
+        if (waitMillis < MIN_DELAY_MILLIS || !phase.takesScheduledTurns()) {
             return Optional.empty();
         }
         return Optional.of(

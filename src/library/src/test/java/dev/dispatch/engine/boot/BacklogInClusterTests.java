@@ -4,8 +4,8 @@ import static dev.dispatch.engine.boot.BacklogApplication.DUE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.console.DelaySurvey;
-import dev.dispatch.engine.turn.Delay;
+import dev.dispatch.engine.cluster.Delay;
+import dev.dispatch.engine.cluster.DelaySurvey;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.console;
+package dev.dispatch.engine.cluster;
 
 import static dev.dispatch.grid.member.RecordCodec.recordType;
 
@@ -6,7 +6,6 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.engine.turn.Delay;
 import dev.dispatch.grid.member.PeerQuery;
 import java.time.Duration;
 import java.util.List;

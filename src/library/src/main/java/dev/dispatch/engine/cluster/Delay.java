@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.cluster;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +16,6 @@ public record Delay(
         long waitMillis,
         @Nullable String reason,
         List<ConnectionWait> connections) {
-    /** A shorter wait is normal for a busy kind. */
-    static final long MIN_MILLIS = 1_000;
-
     /** {@code pool} is the name of a bean. */
     public record ConnectionWait(String worker, String pool, long waitMillis) {}
 }
