@@ -110,7 +110,7 @@ record Shape(
                     new Workload(10_000, ASLEEP, Calls.CALL)),
             withStore(
                     "network-jobs",
-                    "One-time jobs at a fixed rate. " + NETWORK,
+                    "One-time workers at a fixed rate. " + NETWORK,
                     "dispatch db-scheduler",
                     ON_NETWORK,
                     JOBS.withRoundTrip(1),
