@@ -51,6 +51,10 @@ final class PoolCallers {
         }
     }
 
+    synchronized int count() {
+        return callers.size();
+    }
+
     /** Whether a caller may send its message. The only caller always may, so that a pool of one connection works. */
     synchronized boolean maySend(CallerLimit.Wait caller) {
         if (!severalHoldAllConnections() || !failsFast(caller.kind())) {

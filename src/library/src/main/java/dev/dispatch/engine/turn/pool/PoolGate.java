@@ -178,8 +178,9 @@ public final class PoolGate {
         // The application's connections do not use up the reserve: their threads may wait for this very turn
         int heldByTurns = Math.min(turnsInside, expectedUse);
         int borrowable = lane.hasShortTurns && size - share > 1 ? 1 : 0;
-        // The last connection stays free, because a turn may need a second one
-        return expectedUse < Math.max(1, size - 1) && heldByTurns < share + borrowable;
+        // A turn may need a second connection. So the last one stays free, unless waiting callers hold all others
+        int usable = callers.count() >= size - 1 ? size : size - 1;
+        return expectedUse < usable && heldByTurns < share + borrowable;
     }
 
     /** Trusts a lower count of the pool only when the last turn has had time to take its connection. */

@@ -145,6 +145,18 @@ class PoolGateTests {
     }
 
     @Test
+    void callTakesTheLastConnectionIfCallersHoldAllOthers() {
+        // Two long turns, which have returned their connections
+        assertThat(gate.tryEnter(imports)).isTrue();
+        assertThat(gate.tryEnter(imports)).isTrue();
+        for (active = 0; active < 9; active++) {
+            gate.callers.add(mock());
+        }
+
+        assertThat(gate.tryEnter(gate.newLane("", Set.of(), true))).isTrue();
+    }
+
+    @Test
     void importsDoNotInheritTheReserveFromQuickTurnsThatEnd() {
         PoolGate.Lane quick = gate.newLane("", Set.of(), true);
         fill(quick);
