@@ -29,17 +29,17 @@ import org.jspecify.annotations.Nullable;
 enum PlantedBug {
     NONE(null, null, 0),
     /** Save: a commit does not check the stored mark. */
-    SAVE_IGNORES_MARK(Invariant.STORED_STATE_STAYS, FaultScript.LATE_COMMITS, 2),
+    SAVE_IGNORES_MARK(Invariant.STORED_STATE_STAYS, FaultScript.LATE_COMMITS, 1),
     /** Save: a commit checks the mark, but not the epoch. So a former owner can commit after the new owner has compared its roster. */
-    SAVE_IGNORES_EPOCH(Invariant.COMPARED_ROSTER_STAYS_CURRENT, FaultScript.COMMIT_AFTER_TAKEOVER, 1),
+    SAVE_IGNORES_EPOCH(Invariant.COMPARED_ROSTER_STAYS_CURRENT, FaultScript.COMMIT_AFTER_TAKEOVER, 2),
     /** Compare: a roster stays although it has not passed through the stored mark. */
-    COMPARE_KEEPS_STALE_ROSTER(Invariant.STORE_CATCHES_UP, FaultScript.STALE_BACKUP_TAKES_OVER, 1),
+    COMPARE_KEEPS_STALE_ROSTER(Invariant.STORE_CATCHES_UP, FaultScript.STALE_BACKUP_TAKES_OVER, 3),
     /** Calls: a call returns before the store has it. */
     CALL_SKIPS_STORE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.CRASH_OF_ALL, 1),
     /** Calls: a copy of a command also runs on a later load of its roster. */
-    CALL_IGNORES_LOAD(Invariant.CALL_TAKES_EFFECT_ONCE, FaultScript.RELOAD_DURING_CALLS, 1),
+    CALL_IGNORES_LOAD(Invariant.CALL_TAKES_EFFECT_ONCE, FaultScript.RELOAD_DURING_CALLS, 2),
     /** Calls: a copy of a command also runs after its roster has forgotten the command. */
-    CALL_IGNORES_DEADLINE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.VERY_LATE_CALLS, 1),
+    CALL_IGNORES_DEADLINE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.VERY_LATE_CALLS, 2),
     /** Gate: an instance goes on acting after a loss or a freeze. */
     GATE_STAYS_OPEN(Invariant.COMMITTED_TURN_STAYS, FaultScript.SPLIT_FROM_DATABASE, 1),
     /** Member list: an instance takes all instances outside its view for dead. */
@@ -47,13 +47,13 @@ enum PlantedBug {
     /** Member list: a side with less than half never gets the list. */
     LIST_NEEDS_HALF(Invariant.CLUSTER_RECOVERS, FaultScript.SPLIT_OF_ALL, 1),
     /** Join: an instance that rejoins brings its rosters along. */
-    JOIN_KEEPS_ROSTERS(Invariant.COMMITTED_TURN_STAYS, FaultScript.FREEZE, 4),
+    JOIN_KEEPS_ROSTERS(Invariant.COMMITTED_TURN_STAYS, FaultScript.FREEZE, 6),
     /** A database that went back: its rosters are loaded. */
     RESTORED_DATABASE_WINS(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.DATABASE_GOES_BACK, 1),
     /** Slow is not away: all statements of a save count as one silence. */
     WHOLE_SAVE_IS_ONE_WAIT(Invariant.SLOW_STORE_IS_NOT_AWAY, FaultScript.LONG_SAVES, 1),
     /** Only the primary: the store reads from a standby. */
-    STANDBY_IS_TRUSTED(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.PRIMARY_RESTARTS, 3),
+    STANDBY_IS_TRUSTED(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.PRIMARY_RESTARTS, 2),
     /** Wall clocks: an exchange expires the ids of commands by its wall clock. */
     IDS_EXPIRE_BY_WALL_CLOCK(Invariant.CALL_TAKES_EFFECT_ONCE, FaultScript.RETRIES_WITH_WRONG_CLOCKS, 1),
     /** Each heap: the relay applies rows that do not fit. */
@@ -65,34 +65,34 @@ enum PlantedBug {
     /** A roster forgets that an attempt runs. */
     ATTEMPT_IS_FORGOTTEN(Invariant.ONE_ATTEMPT_AT_A_TIME, FaultScript.LATE_COMMITS, 1),
     /** A result is committed although another attempt has begun since. */
-    COMMIT_WITHOUT_TOKEN(Invariant.RETRY_KEEPS_ITS_ID, FaultScript.REPEATED_EXCHANGES, 2),
+    COMMIT_WITHOUT_TOKEN(Invariant.RETRY_KEEPS_ITS_ID, FaultScript.REPEATED_EXCHANGES, 1),
     /** An update replaces a state that has changed since the caller read it. */
-    UPDATE_IGNORES_REVISION(Invariant.COMMIT_FOLLOWS_ITS_STATE, FaultScript.VERY_LATE_CALLS, 4),
+    UPDATE_IGNORES_REVISION(Invariant.COMMIT_FOLLOWS_ITS_STATE, FaultScript.VERY_LATE_CALLS, 2),
     /** A row of the outbox is deleted, although its save is refused. */
-    DELETE_BEFORE_SAVE(Invariant.OUTBOX_ROW_TAKES_EFFECT, FaultScript.REFUSED_SAVE_OF_OUTBOX, 1),
+    DELETE_BEFORE_SAVE(Invariant.OUTBOX_ROW_TAKES_EFFECT, FaultScript.REFUSED_SAVE_OF_OUTBOX, 3),
     /** The effect of a row is saved, and the row stays. */
-    RECEIPT_IS_LOST(Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE, FaultScript.LATE_COMMITS, 4),
+    RECEIPT_IS_LOST(Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE, FaultScript.LATE_COMMITS, 1),
 
     /** A roster forgets that it has accepted a send, and accepts a late copy too. */
-    SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 48),
+    SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 30),
 
     /** A roster forgets that it has refused a send, and accepts a late copy. */
-    REFUSAL_IS_FORGOTTEN(Invariant.REFUSED_MESSAGE_HAS_NO_EFFECT, FaultScript.LATE_MESSAGES, 17),
+    REFUSAL_IS_FORGOTTEN(Invariant.REFUSED_MESSAGE_HAS_NO_EFFECT, FaultScript.LATE_MESSAGES, 4),
 
     /** A full mailbox accepts messages. */
     SEND_IGNORES_LIMIT(Invariant.MAILBOX_IS_BOUNDED, FaultScript.SENDERS_NEVER_PAUSE, 1),
 
     /** A backup decides for itself whether a mailbox has room. */
-    BACKUP_CHECKS_LIMIT(Invariant.BACKUP_KEEPS_ACCEPTED_MESSAGE, FaultScript.STALE_MAILBOX_TAKES_OVER, 10),
+    BACKUP_CHECKS_LIMIT(Invariant.BACKUP_KEEPS_ACCEPTED_MESSAGE, FaultScript.STALE_MAILBOX_TAKES_OVER, 1),
 
     /** A save deletes a message that has become a dead letter. */
-    DEAD_LETTER_IS_DELETED(Invariant.MESSAGE_TAKES_EFFECT, FaultScript.LATE_MESSAGES, 3),
+    DEAD_LETTER_IS_DELETED(Invariant.MESSAGE_TAKES_EFFECT, FaultScript.LATE_MESSAGES, 1),
 
     /** The effect of a message is saved, and the message stays. */
     REMOVAL_IS_NOT_SAVED(Invariant.EFFECT_IS_SAVED_WITH_REMOVAL, FaultScript.CRASH_AFTER_SAVE_OF_FOLLOW_UPS, 1),
 
     /** A load restores the newest message first. */
-    LOAD_REVERSES_MAILBOX(Invariant.MESSAGES_KEEP_THEIR_ORDER, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 3),
+    LOAD_REVERSES_MAILBOX(Invariant.MESSAGES_KEEP_THEIR_ORDER, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 1),
 
     /** The check of a key reads only the store. */
     UNSAVED_KEY_IS_IGNORED(Invariant.KEY_TAKES_EFFECT_ONCE, FaultScript.KEY_REPEATS_BEFORE_SAVE, 1),
@@ -101,13 +101,13 @@ enum PlantedBug {
     KEY_IS_NOT_SAVED(Invariant.KEY_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 1),
 
     /** Follow-ups become rows of the outbox in a transaction of their own. */
-    FOLLOW_UP_PRECEDES_SAVE(Invariant.FOLLOW_UP_NEEDS_ITS_TURN, FaultScript.CRASH_BEFORE_SAVE_OF_FOLLOW_UPS, 2),
+    FOLLOW_UP_PRECEDES_SAVE(Invariant.FOLLOW_UP_NEEDS_ITS_TURN, FaultScript.CRASH_BEFORE_SAVE_OF_FOLLOW_UPS, 1),
 
     /** A turn is saved without its follow-ups. */
     FOLLOW_UP_IS_NOT_SAVED(Invariant.FOLLOW_UP_TAKES_EFFECT, FaultScript.CRASH_AFTER_SAVE_OF_FOLLOW_UPS, 1),
 
     /** A caller gets its reply before the store has the outcome. */
-    REPLY_PRECEDES_SAVE(Invariant.REPLY_STAYS_TRUE, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 4),
+    REPLY_PRECEDES_SAVE(Invariant.REPLY_STAYS_TRUE, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 2),
 
     /** The first failure makes a dead letter. */
     MESSAGE_IS_NOT_RETRIED(Invariant.DEAD_LETTER_HAS_A_CAUSE, FaultScript.KEY_REPEATS_BEFORE_SAVE, 1),
