@@ -22,7 +22,6 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -80,6 +79,8 @@ class StoreFaultTests {
         TestCenter gotham = cluster.start("Gotham");
         gotham.enlist("Batman");
         RunningStore.awaitSaved(cluster);
+        // This stop is a crash, so the restart empties an unlogged table before any center can connect
+        PostgresqlServer.execute(url, "ALTER TABLE runs SET UNLOGGED");
         server.stop();
         TestCenter metropolis = cluster.start("Metropolis");
         TestCenter capitol = cluster.start("Capitol");
@@ -87,12 +88,7 @@ class StoreFaultTests {
         gotham.leave();
         List<StartRefusedException> refusals = metropolis.events(StartRefusedException.class);
         List<StartRefusedException> others = capitol.events(StartRefusedException.class);
-        // as soon as the server answers, and so before a center joins the run
-        CompletableFuture<Void> deletion = CompletableFuture.runAsync(() -> await().ignoreExceptions()
-                .pollInterval(Duration.ofMillis(5))
-                .untilAsserted(() -> PostgresqlServer.execute(url, "DELETE FROM runs")));
         server.start();
-        deletion.join();
 
         await().untilAsserted(() -> {
             assertThat(others).hasSize(1);
