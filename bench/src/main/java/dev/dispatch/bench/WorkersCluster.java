@@ -5,14 +5,15 @@ import dev.dispatch.bench.cluster.Cluster;
 import dev.dispatch.bench.cluster.CpuUsage;
 import dev.dispatch.bench.cluster.Http;
 import dev.dispatch.bench.cluster.Node;
+import dev.dispatch.bench.cluster.PostgresqlStore;
 import dev.dispatch.bench.cluster.Wait;
 import dev.dispatch.bench.workers.Figures;
 import dev.dispatch.bench.workers.Workload;
 import dev.dispatch.bench.workers.Workload.Pace;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.DoubleSupplier;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /** Steers and measures the instances that run a {@link Workload}. */
 final class WorkersCluster {
@@ -30,13 +31,12 @@ final class WorkersCluster {
     private static final Duration PING_INTERVAL = Duration.ofMillis(100);
 
     private final Cluster cluster;
-    private final DoubleSupplier database;
+    private final @Nullable PostgresqlStore database;
     private Workload workload;
     private int enlisted;
     private int stops;
 
-    /** {@code database} tells the processor time of the store up to now, in seconds. */
-    WorkersCluster(Cluster cluster, Workload workload, DoubleSupplier database) {
+    WorkersCluster(Cluster cluster, Workload workload, @Nullable PostgresqlStore database) {
         this.cluster = cluster;
         this.workload = workload;
         this.database = database;
@@ -95,6 +95,13 @@ final class WorkersCluster {
         }
     }
 
+    /** Removes the dead rows of a higher load, which would make the next load look more expensive than it is. */
+    void vacuum() {
+        if (database != null) {
+            database.execute("VACUUM");
+        }
+    }
+
     /** Stops the next instance gracefully and starts it again. Measures the latest turn of each step. */
     Measurements stopAndJoin() {
         int index = stops++ % Cluster.NODES;
@@ -117,14 +124,14 @@ final class WorkersCluster {
 
     private Measurements window(Duration length, Runnable atStart) {
         // Reading /proc takes a while on busy cores, so the figures of the instances have a clock of their own
-        CpuUsage before = CpuUsage.of(cluster, database.getAsDouble());
+        CpuUsage before = cpuUsage();
         ask(cluster.nodes(), "/figures"); // resets them
         long start = System.nanoTime();
         atStart.run();
         Histogram roundTrips = pingUntil(start + length.toNanos());
         Figures figures = figures(cluster.nodes());
         double seconds = figures.nanos() / 1e9 / cluster.nodes().size();
-        CpuUsage cores = CpuUsage.of(cluster, database.getAsDouble()).coresSince(before);
+        CpuUsage cores = cpuUsage().coresSince(before);
         double busy = cores.jvms().getSum() + cores.database();
         double turns = figures.lateness().getTotalCount();
         return new Measurements()
@@ -144,6 +151,10 @@ final class WorkersCluster {
                 .with("busiest", cores.jvms().getMax())
                 .with("database", cores.database())
                 .with("compilers", cores.compilers());
+    }
+
+    private CpuUsage cpuUsage() {
+        return CpuUsage.of(cluster, database == null ? 0 : database.cpuSeconds());
     }
 
     /** Waits until a time of {@link System#nanoTime()}. On a network, measures the round trips from the database to the instances. */

@@ -17,8 +17,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Starts instances of a peer with a new store, and runs one workload after the other on them. */
 record WorkersRun(BenchContext context, Shape shape, List<Workload> workloads, Peer peer, String build) {
@@ -42,7 +42,7 @@ record WorkersRun(BenchContext context, Shape shape, List<Workload> workloads, P
 
     private List<Row> withoutStore(PeerSystem system) {
         try (Cluster cluster = context.start(system)) {
-            return measure(cluster, () -> 0);
+            return measure(cluster, null);
         }
     }
 
@@ -75,13 +75,13 @@ record WorkersRun(BenchContext context, Shape shape, List<Workload> workloads, P
                 database.execute(DbSchedulerSystem.SCHEMA);
             }
             try (Cluster cluster = context.start(system.with("--database", database.urlWithUser()))) {
-                return measure(cluster, database::cpuSeconds);
+                return measure(cluster, database);
             }
         }
     }
 
-    private List<Row> measure(Cluster cluster, DoubleSupplier storeSeconds) {
-        WorkersCluster workers = new WorkersCluster(cluster, first(), storeSeconds);
+    private List<Row> measure(Cluster cluster, @Nullable PostgresqlStore database) {
+        WorkersCluster workers = new WorkersCluster(cluster, first(), database);
         BenchContext once = context.withRepeat(1);
         if (shape.has("heap")) {
             return List.of(once.repeat(labels(first(), "–"), () -> workers.heap(context.window())));
@@ -111,6 +111,7 @@ record WorkersRun(BenchContext context, Shape shape, List<Workload> workloads, P
         WarmUp warmUp = atFullLoad;
         if (workload.needsHurry() || !workload.equals(first())) {
             workers.settle(workload);
+            workers.vacuum();
             // Another load takes other branches, which the compilers have left out so far
             warmUp = warmUp.plus(context.warmUp(cluster));
             workers.settle(workload); // ends any backlog that the compilers have caused

@@ -54,7 +54,7 @@ final class WorkersScenario extends Scenario {
                         "Cold: the first %d s after the workers are enlisted. The warm-up follows."
                                 .formatted(context.workers().cold().toSeconds()),
                         WarmUp.RULE,
-                        "A light load warms up at the full load of the same work, and then again at its own.",
+                        "A light load warms up at the full load of the same work, and after a VACUUM again at its own.",
                         "A warm row without a cold one comes from the processes of the row above it.");
     }
 
