@@ -1,15 +1,20 @@
 package dev.dispatch.bench;
 
+import com.sun.management.OperatingSystemMXBean;
 import dev.dispatch.bench.cluster.BenchException;
 import dev.dispatch.bench.cluster.JvmOptions;
+import dev.dispatch.bench.cluster.Wait;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -31,6 +36,7 @@ final class Environment {
                                 line(Path.of("/proc/cpuinfo"), "model name"),
                                 Runtime.getRuntime().availableProcessors(),
                                 memoryGigabytes()));
+        facts.put("other processes at the start", String.format(Locale.ROOT, "%.1f cores", coresOfOthers()));
         facts.put("system", System.getProperty("os.name") + " " + System.getProperty("os.version"));
         facts.put("JDK", System.getProperty("java.vm.name") + " " + System.getProperty("java.runtime.version"));
         facts.put("Dispatch", commit(project));
@@ -38,6 +44,16 @@ final class Environment {
         facts.put("JVM options", centers.toString());
         facts.put("JVM options of pekko and scheduler", peers.toString());
         return facts;
+    }
+
+    /** Watches the machine for a second. A forgotten process that takes a core would distort every figure. */
+    private static double coresOfOthers() {
+        OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+        // Each load covers the time since it was last read
+        machine.getCpuLoad();
+        machine.getProcessCpuLoad();
+        Wait.sleep(Duration.ofSeconds(1));
+        return Math.max(0, machine.getCpuLoad() - machine.getProcessCpuLoad()) * machine.getAvailableProcessors();
     }
 
     private static double memoryGigabytes() {
