@@ -36,7 +36,7 @@ final class Environment {
                                 line(Path.of("/proc/cpuinfo"), "model name"),
                                 Runtime.getRuntime().availableProcessors(),
                                 memoryGigabytes()));
-        facts.put("other processes at the start", String.format(Locale.ROOT, "%.1f cores", coresOfOthers()));
+        facts.put("other processes at the start", loadOfOthers());
         facts.put("system", System.getProperty("os.name") + " " + System.getProperty("os.version"));
         facts.put("JDK", System.getProperty("java.vm.name") + " " + System.getProperty("java.runtime.version"));
         facts.put("Dispatch", commit(project));
@@ -47,13 +47,15 @@ final class Environment {
     }
 
     /** Watches the machine for a second. A forgotten process that takes a core would distort every figure. */
-    private static double coresOfOthers() {
+    private static String loadOfOthers() {
         OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         // Each load covers the time since it was last read
         machine.getCpuLoad();
         machine.getProcessCpuLoad();
         Wait.sleep(Duration.ofSeconds(1));
-        return Math.max(0, machine.getCpuLoad() - machine.getProcessCpuLoad()) * machine.getAvailableProcessors();
+        double load = machine.getCpuLoad();
+        double cores = Math.max(0, load - machine.getProcessCpuLoad()) * machine.getAvailableProcessors();
+        return load < 0 ? "unknown" : String.format(Locale.ROOT, "%.1f cores", cores);
     }
 
     private static double memoryGigabytes() {

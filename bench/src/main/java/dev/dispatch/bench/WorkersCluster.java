@@ -95,7 +95,7 @@ final class WorkersCluster {
         }
     }
 
-    /** Removes the dead rows of a higher load, which would make the next load look more expensive than it is. */
+    /** Removes the dead rows of the previous load, which would make the next one look more expensive than it is. */
     void vacuum() {
         if (database != null) {
             database.execute("VACUUM");
