@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Programs that were written against the released types still compile and link. bd7e38c7 has the types of 5596eab3. */
+/**
+ * Programs that were written against the released types still compile and link. bd7e38c7 and 962c71c0 have the types of
+ * 5596eab3.
+ */
 @ParameterizedClass
 @ValueSource(strings = {"35a3e0a", "732c7881", "5596eab3"})
 class ReleasedTypesTests {

@@ -90,6 +90,7 @@ class GoldenFileTests extends SharedClusterTest {
         assertRead(read("0.1.0"));
     }
 
+    /** 962c71c0 writes the same bytes. */
     @Test
     void objectsOfBd7e38c7AreRead() {
         assertRead(read("bd7e38c7"));

@@ -44,7 +44,7 @@ import tools.jackson.databind.json.JsonMapper;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReleasedWorkersApiTests {
     /** The oldest comes last, because its requests terminate the workers. */
-    private static final List<String> VERSIONS = List.of("bd7e38c7", "5596eab3", "732c7881", "35a3e0a");
+    private static final List<String> VERSIONS = List.of("962c71c0", "bd7e38c7", "5596eab3", "732c7881", "35a3e0a");
 
     private final Path store;
     private final ConfigurableApplicationContext application;
@@ -60,6 +60,7 @@ class ReleasedWorkersApiTests {
                 "--dispatch.store.file=" + store,
                 "--dispatch.workers.devices.retry-after=1h",
                 "--dispatch.workers.reports.timeout=1h",
+                "--dispatch.workers.reports.limit=1",
                 "--dispatch.workers.wallets.timeout=1h");
         mvc = MockMvcTester.create(MockMvcBuilders.webAppContextSetup((WebApplicationContext) application)
                 .build());
@@ -83,6 +84,9 @@ class ReleasedWorkersApiTests {
             assertThat(answer("GET /dispatch/api/workers/devices/Failing")).contains(".lastFailure: object");
             assertThat(answer("GET /dispatch/api/workers/reports/Running")).contains(".runningSince: string");
         });
+        DeviceApplication.workers(application, "reports").enlist("Waiting", new Report(0));
+        await().untilAsserted(
+                        () -> assertThat(answer("GET /dispatch/api/delays")).contains("[].reason: string"));
     }
 
     @BeforeAll

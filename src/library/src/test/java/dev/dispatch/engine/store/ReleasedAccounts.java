@@ -10,7 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 
-/** Adds the kind and the job in the stores of 5596eab3 and bd7e38c7 to the {@link ItemApplication}. */
+/** Adds the kind and the job in the stores of 5596eab3 and later to the {@link ItemApplication}. */
 @Kind("accounts")
 class ReleasedAccounts implements Receiver<ReleasedAccounts.Account, ReleasedAccounts.AccountMessage> {
     record Account(long cents) {}

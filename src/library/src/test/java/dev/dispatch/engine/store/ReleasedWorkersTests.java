@@ -112,6 +112,11 @@ class ReleasedWorkersTests {
         assertAccountsOpenWhole(TestDatabase.POSTGRESQL, "bd7e38c7/workers", (api, sql) -> {});
     }
 
+    @Test
+    void storeOf962c71c0OpensWholeWithItsMessagesKeysAndJob() throws IOException {
+        assertAccountsOpenWhole(TestDatabase.POSTGRESQL, "962c71c0/workers", (api, sql) -> {});
+    }
+
     /**
      * The account "gone" was terminated while the lookup of keys failed. So its two waiting deposits have the status
      * {@code UNCHECKED}. The key "first" is a repeat, and the key "second" is new.

@@ -19,7 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Programs that were written against a released version keep working: its calls, fields and metrics are still there. */
+/**
+ * Programs that were written against a released version keep working: its calls, fields and metrics are still there.
+ * 962c71c0 has the API and the metrics of bd7e38c7.
+ */
 @CenterTest
 @Slow
 @ParameterizedClass
