@@ -1,16 +1,17 @@
 package dev.dispatch.center.web.security;
 
 import dev.dispatch.center.settings.CenterProperties;
+import dev.dispatch.grid.member.HostName;
 import dev.dispatch.grid.settings.DispatchProperties;
 import jakarta.servlet.http.HttpServletRequest;
-import java.net.InetAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.springframework.stereotype.Component;
+import org.springframework.util.function.SingletonSupplier;
 
 /** The hosts that requests to this center may address. DNS rebinding needs a name, so all addresses are safe. */
 @Component
@@ -19,19 +20,17 @@ public class AllowedHosts {
     private static final Pattern ADDRESS = Pattern.compile("[\\d.]+|\\[.*]");
 
     private final Set<String> configured = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    private final Set<String> own = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    private final String bindAddress;
+
+    /** Lazy, because a silent name server delays the lookup by seconds, except on Linux. */
+    private final Supplier<String> machineName = SingletonSupplier.of(HostName::local);
 
     AllowedHosts(DispatchProperties properties, CenterProperties settings) {
         configured.addAll(settings.allowedHosts());
         if (settings.publicUrl() != null) {
             configured.add(URI.create(settings.publicUrl()).getHost());
         }
-        own.add(properties.bindAddress());
-        try {
-            own.add(InetAddress.getLocalHost().getHostName());
-        } catch (UnknownHostException e) {
-            // this machine has no host name
-        }
+        bindAddress = properties.bindAddress();
     }
 
     /**
@@ -41,8 +40,9 @@ public class AllowedHosts {
     boolean allow(HttpServletRequest request) {
         String name = request.getServerName();
         return allowInBrowsers(request)
-                || own.contains(name)
-                || ADDRESS.matcher(name).matches();
+                || name.equalsIgnoreCase(bindAddress)
+                || ADDRESS.matcher(name).matches()
+                || name.equalsIgnoreCase(machineName.get());
     }
 
     /** Whether the host of a request is a loopback name or a configured one. Browsers outside a container use these. */

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
+import dev.dispatch.grid.member.HostName;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.testing.TestSettings;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,8 +129,15 @@ record SecurityTests(Visitor visitor, @LocalServerPort int port) {
     }
 
     @Test
-    void nameOfBindAddressIsAllowed() {
+    void nameOfThisMachineIsAllowed() {
+        String host = HostName.local().toUpperCase(Locale.ROOT);
 
+        assertThat(visitor.raw("GET /api/centers HTTP/1.1", "Host: " + host, "Connection: close"))
+                .startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void nameOfBindAddressIsAllowed() {
         AllowedHosts hosts = new AllowedHosts(
                 TestSettings.of("dispatch.bind-address=dispatch.lan"), TestSettings.of(CenterProperties.class));
         MockHttpServletRequest request = new MockHttpServletRequest();
