@@ -122,7 +122,7 @@ function clockOfPage() {
 }
 
 function remaining(time) {
-  const millis = Date.parse(time.dateTime) - Date.now();
+  const millis = Date.parse(time.dateTime) - performance.now();
   // no deadline is further away than its interval
   const { turn, grace } = clockOfPage().dataset;
   setClock(millis - (time.closest(".fate") ? grace : turn));
@@ -160,13 +160,16 @@ document.addEventListener("turbo:before-morph-attribute", (event) => {
   if (event.detail.attributeName === "open" && event.target.matches("dialog, details")) event.preventDefault();
 });
 
-/** Estimates the offset of the cluster's clock: the largest of all estimates, as each is too low by the latency of its page or push. */
+/**
+ * Estimates the offset of the cluster's clock: the largest of all estimates, as each is too low by the latency of its page or push.
+ * The offset is from performance.now(), because Date.now() jumps after a sleep, and the cluster's clock does not.
+ */
 function setClock(estimate) {
   clockOffset = Math.max(clockOffset, estimate);
 }
 
 document.addEventListener("turbo:load", () => {
-  setClock(Date.parse(clockOfPage().content) - Date.now());
+  setClock(Date.parse(clockOfPage().content) - performance.now());
   countDown();
   countSelected();
 });
@@ -180,7 +183,5 @@ setInterval(() => {
   countDown();
   release();
 }, 250);
-setClock(
-  Date.parse(clockOfPage().content) - performance.timeOrigin - performance.getEntriesByType("navigation")[0].responseStart,
-);
+setClock(Date.parse(clockOfPage().content) - performance.getEntriesByType("navigation")[0].responseStart);
 countDown();

@@ -25,7 +25,8 @@ import org.springframework.util.ErrorHandler;
 public class ChangeAnnouncer {
 
     /** The application event. Older centers can read its type, and ignore it. It is not added to the feed. */
-    public static final FeedEvent CHANGED = new FeedEvent(Instant.EPOCH, FeedEvent.Type.OTHER, "changed", null, null);
+    public static final FeedEvent CHANGED =
+            new FeedEvent(Instant.EPOCH, Instant.EPOCH, FeedEvent.Type.OTHER, "changed", null, null);
 
     /** With more heroes, a refresh costs too much to follow their changes. */
     private static final long MAX_HEROES = 10_000;

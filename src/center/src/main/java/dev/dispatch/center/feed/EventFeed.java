@@ -14,6 +14,8 @@ import dev.dispatch.center.registry.HeroEvent.Fallen.Fall;
 import dev.dispatch.center.superhero.CountFormat;
 import dev.dispatch.grid.cluster.InstanceEvent;
 import dev.dispatch.grid.cluster.TaskFailures;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
@@ -148,15 +150,20 @@ public class EventFeed {
         List<Fall> falls = event.falls();
         if (falls.size() > MAX_SINGLE_FALLS) {
             String text = CountFormat.superheroes(falls.size()) + " fell";
-            add(new FeedEvent(falls.get(0).at(), FeedEvent.Type.FALLEN, text, null, event.center()));
+            add(falls.get(0).at(), FeedEvent.Type.FALLEN, text, null, event.center());
         } else {
-            falls.forEach(fall -> add(new FeedEvent(
-                    fall.at(), FeedEvent.Type.FALLEN, fall.name() + " fell", fall.name(), event.center())));
+            falls.forEach(
+                    fall -> add(fall.at(), FeedEvent.Type.FALLEN, fall.name() + " fell", fall.name(), event.center()));
         }
     }
 
     private void add(FeedEvent.Type type, String text, @Nullable String hero, String center) {
-        add(new FeedEvent(clock.instant(), type, text, hero, center));
+        add(clock.instant(), type, text, hero, center);
+    }
+
+    private void add(Instant at, FeedEvent.Type type, String text, @Nullable String hero, String center) {
+        Duration age = Duration.between(at, clock.instant());
+        add(new FeedEvent(at, Instant.now().minus(age), type, text, hero, center));
     }
 
     void add(FeedEvent event) {

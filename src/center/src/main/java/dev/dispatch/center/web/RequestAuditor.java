@@ -11,6 +11,7 @@ import dev.dispatch.worker.WorkersUnavailableException;
 import io.github.bucket4j.Bucket;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -107,6 +108,7 @@ public class RequestAuditor {
         if (enabled) {
             trail.add(new AuditEntry(
                     clock.instant(),
+                    Instant.now(),
                     printable(user),
                     action,
                     outcome,

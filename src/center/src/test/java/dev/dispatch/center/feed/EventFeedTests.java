@@ -56,6 +56,18 @@ class EventFeedTests extends SharedClusterTest {
                 .containsExactly("Batman was terminated", "25 superheroes enlisted", "Batman enlisted");
     }
 
+    /** The clock of the test's cluster is decades behind, as after a long sleep. */
+    @Test
+    void eventHasBothTheTimeOfTheClusterAndTheTimeOfDay() {
+        Instant before = Instant.now().minusMillis(1);
+        cluster.center("Metropolis").enlist("Batman");
+        awaitLatest(gotham, FeedEvent.Type.ENLISTED);
+
+        FeedEvent event = latest(gotham, 1).get(0);
+        assertThat(event.at()).isEqualTo(cluster.clock().instant());
+        assertThat(event.wallTime()).isBetween(before, Instant.now());
+    }
+
     @Test
     void fallsAreWrittenWithTheNextReportAndBeforeACenterLeaves() {
         List<TestCenter> centers = mortal.start("Gotham", "Metropolis");
@@ -138,7 +150,7 @@ class EventFeedTests extends SharedClusterTest {
     @Test
     void eventsAreWrittenAfterAFailure() {
         double before = gotham.failures("feed");
-        FeedEvent unwritable = new FeedEvent(Instant.MAX, FeedEvent.Type.ENLISTED, "", null, "Gotham");
+        FeedEvent unwritable = new FeedEvent(Instant.MAX, Instant.MAX, FeedEvent.Type.ENLISTED, "", null, "Gotham");
         gotham.bean(EventFeed.class).add(unwritable);
         await().until(() -> gotham.failures("feed") == before + 1);
 

@@ -172,15 +172,18 @@ class LivePageBrowserTests {
     }
 
     /**
-     * A page that arrives late takes the cluster's clock to be behind by its latency, here a minute. Which seconds the page shows
-     * depends on when pushes arrive, so the test demands no particular one.
+     * A page that arrives late takes the cluster's clock to be behind by its latency, here a minute. A sleep moves the
+     * wall clock ahead of the cluster's, here by eight hours. Which seconds the page shows depends on when pushes arrive,
+     * so the test demands no particular one.
      */
     @Test
-    void nextTurnIsCountedDownWithinTheIntervalOnASlowNetwork() {
+    void nextTurnIsCountedDownWithinTheIntervalOnASlowNetworkAndAfterASleep() {
         registry.enlist(new WorkerName("Distant"));
         browser.show("/?search=Distant").run("""
                 const { now } = Date;
-                Date.now = () => now() - 60_000;
+                Date.now = () => now() + 8 * 3_600_000;
+                const elapsed = performance.now.bind(performance);
+                performance.now = () => elapsed() - 60_000;
                 window.shown = new Set();
                 new MutationObserver(() => shown.add(document.querySelector("#heroes tbody time").textContent))
                   .observe(document.querySelector("#heroes"), { subtree: true, childList: true, characterData: true });

@@ -39,7 +39,8 @@ class TemplateFunctionsTests {
 
     @Test
     void cssClassFollowsEventType() {
-        FeedEvent event = new FeedEvent(Instant.EPOCH, FeedEvent.Type.CENTER_JOINED, "Gotham joined", null, "Gotham");
+        FeedEvent event = new FeedEvent(
+                Instant.EPOCH, Instant.EPOCH, FeedEvent.Type.CENTER_JOINED, "Gotham joined", null, "Gotham");
 
         assertThat(TemplateFunctions.eventClass(event.type())).isEqualTo("event-center-joined");
     }
