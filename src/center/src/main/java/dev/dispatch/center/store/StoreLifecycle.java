@@ -1,5 +1,6 @@
 package dev.dispatch.center.store;
 
+import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.TaskFailures;
 import dev.dispatch.grid.member.LifecyclePhase;
@@ -47,7 +48,14 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
         this.settings = properties.store();
         boolean isAwaited = settings.acknowledge() == DispatchProperties.Acknowledge.STORED;
         this.loop = new WriteBehindLoop(
-                table, rosters, isAwaited, status, failures.of("store"), clusterClock, System::nanoTime);
+                table,
+                rosters,
+                isAwaited,
+                this::othersStay,
+                status,
+                failures.of("store"),
+                clusterClock,
+                System::nanoTime);
         table.onRefusal = reason -> {
             if (running && table.canLeave()) {
                 running = false;
@@ -74,13 +82,19 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
         loop.serve(Map.of(HeroDatabase.KIND, rosters));
     }
 
-    /** Saves what is not saved yet. The center leaves the cluster afterwards. */
+    /** Saves what any center has not saved yet. The web server has stopped, and the center leaves the cluster next. */
     @Override
     public void stop() {
         if (running) {
             running = false;
-            loop.stop(() -> !instances.successors(instances.self().id()).isEmpty());
+            loop.stop(this::othersStay);
         }
+    }
+
+    /** A drained center does not count, because it announces its stop only after its last save. */
+    private boolean othersStay() {
+        return instances.successors(instances.self().id()).stream()
+                .anyMatch(center -> center.state() == Instance.State.ACTIVE);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.dispatch.center.store;
 
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.center.replay.UnsavedChanges;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.RosterId;
@@ -11,6 +13,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.springframework.util.ErrorHandler;
 
@@ -24,13 +28,21 @@ final class WriteBehindLoop extends StoreLoop<StoreStatus> {
     private final HeroTable table;
     private final WriteBehindRosters stored;
     private final boolean isAwaited;
+    private final BooleanSupplier othersStay;
+    private boolean hasOwnChanges;
     private boolean isRestoringRows;
 
-    /** {@code isAwaited} says whether callers wait for the store. */
+    /**
+     * Starts nothing yet.
+     *
+     * @param isAwaited whether callers wait for the store
+     * @param othersStay whether another center is active, and so can save what this one leaves unsaved
+     */
     WriteBehindLoop(
             HeroTable table,
             Rosters heroes,
             boolean isAwaited,
+            BooleanSupplier othersStay,
             StoreStatus status,
             ErrorHandler failures,
             InstantSource clock,
@@ -39,6 +51,7 @@ final class WriteBehindLoop extends StoreLoop<StoreStatus> {
         this.table = table;
         this.stored = new WriteBehindRosters(table, heroes, lostRows, clock, this::recordProgress);
         this.isAwaited = isAwaited;
+        this.othersStay = othersStay;
     }
 
     @Override
@@ -47,6 +60,7 @@ final class WriteBehindLoop extends StoreLoop<StoreStatus> {
         Set<RosterId> own = rosters.own();
         Map<RosterId, UnsavedChanges> unsaved = stored.findUnsaved(own, 0);
         report(unsaved, stored.retain(unsaved.keySet()), start);
+        hasOwnChanges = status.unsaved() > 0;
         if (maintenance.isDue()) {
             TableMaintenance.FullSaves fullSaves = maintenance.run(own, unsaved.keySet());
             stored.requireFullSave(fullSaves.rosters());
@@ -67,12 +81,40 @@ final class WriteBehindLoop extends StoreLoop<StoreStatus> {
         status.succeeded();
         recordProgress();
         if (hasMore) {
+            if (isLast && !othersStay.getAsBoolean()) {
+                extendStopTimeout();
+            }
             return 0;
         }
         if (isLast) {
+            saveRestOfCluster();
             return DONE;
         }
         return isAwaited ? PAUSE_IF_AWAITED_MILLIS : PAUSE_MILLIS;
+    }
+
+    /**
+     * Ends the last save. This center may have acknowledged changes of a roster whose owner has already saved for the
+     * last time. If all centers are leaving, nobody else would save them.
+     */
+    private void saveRestOfCluster() {
+        stored.saveWithoutRecording(findUnsavedInCluster());
+    }
+
+    /** The rosters of all centers that have unsaved changes. Empty if this center has no cluster with rosters any more. */
+    private Map<RosterId, UnsavedChanges> findUnsavedInCluster() {
+        try {
+            Map<RosterId, UnsavedChanges> unsaved = stored.findUnsaved(rosters.all(), 0);
+            unsaved.values().removeIf(changes -> changes.waiting() == 0);
+            report(unsaved, status.rejected(), nanoTime.getAsLong()); // a stop that gives up logs their number
+            return unsaved;
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof HazelcastInstanceNotActiveException
+                    || e.getCause() instanceof NoDataMemberInClusterException) {
+                return Map.of();
+            }
+            throw e;
+        }
     }
 
     @Override
@@ -83,7 +125,9 @@ final class WriteBehindLoop extends StoreLoop<StoreStatus> {
     /** The turns at a center need no save, because a cold start replays them. */
     @Override
     protected boolean maySkipLastSave() {
-        return status.unsaved() == 0 && !isRestoringRows;
+        return !hasOwnChanges
+                && !isRestoringRows
+                && (othersStay.getAsBoolean() || findUnsavedInCluster().isEmpty());
     }
 
     private void report(Map<?, UnsavedChanges> unsaved, int rejectedRows, long now) {

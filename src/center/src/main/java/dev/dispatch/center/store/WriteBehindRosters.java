@@ -112,10 +112,7 @@ final class WriteBehindRosters {
         for (Iterator<List<RosterId>> batches = batches(reported).iterator(); batches.hasNext(); ) {
             List<RosterId> batch = batches.next();
             Map<RosterId, UnsavedChanges> changes = findUnsaved(batch, table.batchSize());
-            Map<RosterId, List<WorkerSnapshot>> workers = new HashMap<>();
-            changes.forEach((id, unsaved) -> workers.put(id, unsaved.workers()));
-            workers.values().removeIf(List::isEmpty);
-            write(workers);
+            writeChanges(changes);
             Map<RosterId, Boolean> recorded = askAll(changes, (id, saved) -> markSaved(id, saved.upTo(), false));
             changes.keySet().removeIf(id -> !recorded.getOrDefault(id, false));
             cursor = batch.get(batch.size() - 1);
@@ -126,6 +123,18 @@ final class WriteBehindRosters {
             }
         }
         return hasMore;
+    }
+
+    /**
+     * Saves all listed changes of the {@code reported} rosters, which other centers may own. Only its home can record
+     * the save of a roster, so the home may save these changes again.
+     */
+    void saveWithoutRecording(Map<RosterId, UnsavedChanges> reported) {
+        Map<RosterId, Long> changed = new TreeMap<>();
+        reported.forEach((id, changes) -> changed.put(id, changes.waiting()));
+        for (List<RosterId> batch : ServedRosters.batches(changed, table.batchSize())) {
+            writeChanges(findUnsaved(batch, Integer.MAX_VALUE));
+        }
     }
 
     /** Tries rejected workers again, because somebody may have mended the store: once a minute, or {@code atOnce}. */
@@ -172,6 +181,13 @@ final class WriteBehindRosters {
         }
         await(markSaved(id, listed.upTo(), listed.incomplete()));
         pendingFullSaves.remove(id);
+    }
+
+    private void writeChanges(Map<RosterId, UnsavedChanges> changes) {
+        Map<RosterId, List<WorkerSnapshot>> workers = new HashMap<>();
+        changes.forEach((id, unsaved) -> workers.put(id, unsaved.workers()));
+        workers.values().removeIf(List::isEmpty);
+        write(workers);
     }
 
     private void write(Map<RosterId, List<WorkerSnapshot>> workers) {

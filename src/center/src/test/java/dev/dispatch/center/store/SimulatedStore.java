@@ -101,7 +101,7 @@ public final class SimulatedStore {
                     new TreeSet<>(ids).forEach(action); // threads of its own would not be simulated
                 }
             };
-            loop = new WriteBehindLoop(table, rosters, false, status, failures, clock, () -> nanoTime);
+            loop = new WriteBehindLoop(table, rosters, false, () -> true, status, failures, clock, () -> nanoTime);
             loop.serve(Map.of(HeroDatabase.KIND, rosters));
         }
 

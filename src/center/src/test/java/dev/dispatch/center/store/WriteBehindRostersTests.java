@@ -89,6 +89,17 @@ class WriteBehindRostersTests {
     }
 
     @Test
+    void saveWithoutRecordingCoversMoreThanOneBatch() {
+        RosterId id = new RosterId("", 0);
+        changed[0] = 14;
+
+        rosters.saveWithoutRecording(rosters.findUnsaved(Set.of(id), 0));
+
+        verify(table).save(Map.of(id, numbered(14)));
+        assertThat(saved).containsExactly(0, 0);
+    }
+
+    @Test
     void rostersTakeTurnsWhenASaveIsLate() {
         changed[0] = 24;
         changed[1] = 1;

@@ -23,7 +23,7 @@ public class Handover implements DisposableBean {
     /** Instances that begin to stop within this time notice each other, so they do not take each other's rosters. */
     private static final Duration STEP = Duration.ofMillis(200);
 
-    /** How long the last active instance waits for a drained one to resume. {@code bin/cluster} kills an instance after 30 s. */
+    /** How long the last active instance waits for a drained one to resume. */
     private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofSeconds(1);
@@ -116,13 +116,22 @@ public class Handover implements DisposableBean {
     }
 
     /**
-     * Must be called between the last turn and the last save. An active instance {@linkplain #leave leaves} now, while it still saves. A
-     * drained one leaves only after its save, because that save needs the rosters of the others, which wait until then.
+     * Announces that this instance stops, unless it is drained or draining. Such an instance announces its stop only
+     * after its last save. That save needs the rosters of the others, and the last active instance {@linkplain #leave
+     * waits} for the announcement.
      */
-    public void prepareLastSave() {
+    void announceStop() {
         drain.forbidPromotion();
         State state = instances.self().state();
         if (state != State.DRAINING && state != State.DRAINED) {
+            instances.self().become(State.LEAVING);
+        }
+    }
+
+    /** Must be called between the last turn and the last save. An active instance leaves now, while it still saves. */
+    public void prepareLastSave() {
+        announceStop();
+        if (instances.self().state() == State.LEAVING) {
             leave();
         }
     }

@@ -125,7 +125,7 @@ class MemberLifecycle implements SmartLifecycle, MembershipListener, Application
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
         if (running) {
-            instances.self().become(Instance.State.LEAVING);
+            handover.announceStop();
         }
     }
 
