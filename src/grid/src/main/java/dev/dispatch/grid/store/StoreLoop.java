@@ -44,6 +44,7 @@ public abstract class StoreLoop<S extends StoreStatus> {
     private volatile boolean isStopping;
     private volatile boolean isWakeUpRequested;
 
+    @SuppressWarnings("this-escape") // the thread starts later
     protected StoreLoop(StoreTable table, S status, ErrorHandler failures, InstantSource clock, LongSupplier nanoTime) {
         this.lostRows = new LostRowCheck(table, rosters, clock);
         this.maintenance = new TableMaintenance(table, lostRows, clock, nanoTime);
