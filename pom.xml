@@ -138,7 +138,6 @@
                 <configuration>
                     <compilerArgs>
                         <arg>-Xlint:all,-processing,-serial</arg>
-                        <arg>-Werror</arg>
                     </compilerArgs>
                     <annotationProcessorPaths>
                         <path>
@@ -211,6 +210,8 @@
                         <artifactId>maven-compiler-plugin</artifactId>
                         <configuration>
                             <compilerArgs combine.children="append">
+                                <!-- Only here, because the new warnings of a later JDK must not stop the build of a user -->
+                                <arg>-Werror</arg>
                                 <arg>-XDcompilePolicy=simple</arg>
                                 <arg>--should-stop=ifError=FLOW</arg>
                                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
