@@ -25,10 +25,17 @@ jobs:
     # The scripts need root on Debian. .ci/nightly starts its own Docker engine, whose data cannot be on an overlay file system.
     container:
       image: debian:bookworm
-      options: --privileged
+      # Nested containers need the cgroups of the host. --init reaps orphans, which would otherwise look alive to the scripts
+      options: --privileged --cgroupns=host --init
       volumes: ["engine:/var/tmp/dispatch-engine"]
       env:
         LANG: C.UTF-8
+        # The runner mounts the socket of the host's engine, whose published ports this container cannot reach.
+        # In the env of the job, this variable would also redirect the runner's own docker exec
+        DOCKER_HOST: unix:///var/tmp/dispatch-engine/docker.sock
+    env:
+      # setup-java caches $HOME/.m2, and Maven uses /root/.m2. In the env of the container, the runner would overwrite HOME
+      HOME: /root
     steps:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates curl git
       - uses: actions/checkout@v7
