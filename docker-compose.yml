@@ -56,7 +56,7 @@ services:
     # A center that was shut down exits with 0 and must stay down
     restart: on-failure
     # Longer than a graceful shutdown takes
-    stop_grace_period: 40s
+    stop_grace_period: 60s
 
   postgres:
     image: postgres:15-bookworm

@@ -27,7 +27,7 @@ services:
     mem_limit: 512m
     restart: unless-stopped
     # For requests, then turns, the last save, and the move of the workers
-    stop_grace_period: 130s
+    stop_grace_period: 135s
 
   postgres:
     image: postgres:15-bookworm

@@ -1,5 +1,6 @@
 package dev.dispatch.center.deploy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.testing.Manifest;
@@ -7,8 +8,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The Compose file, without an engine. */
+/** The Compose files, without an engine. */
 class ComposeTests {
     private final Manifest compose = Manifest.in(Path.of("docker-compose.yml")).get(0);
 
@@ -46,6 +49,17 @@ class ComposeTests {
     void centersUseTlsByDefault() {
         assertThat(compose.text("services.center.environment.DISPATCH_CLUSTER_TLS"))
                 .isEqualTo("${DISPATCH_CLUSTER_TLS:-true}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "docker-compose.yml, center, docs/center/operations.md",
+        "examples/site-watch/compose.yaml, watch, docs/library/deploys.md"
+    })
+    void gracePeriodIsWhatTheManualAsksFor(Path file, String service, Path manual) {
+        String period = Manifest.in(file).get(0).text("services." + service + ".stop_grace_period");
+
+        assertThat(manual).content(UTF_8).contains("Allow " + period.replace("s", " s "));
     }
 
     @Test
