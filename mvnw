@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs the Maven that .mvn/wrapper/maven-wrapper.properties pins, and at first downloads it and checks its SHA-256.
-# Where it cannot be downloaded, an installed Maven of 3.8 or newer does.
+# If the download fails, it runs an installed Maven of 3.8 or newer. Without one, it retries for a minute.
 #
 # MVNW_DISTRIBUTION_URL  another place for the same archive
 # MAVEN_USER_HOME        where to keep it, ~/.m2 by default
@@ -16,13 +16,14 @@ url=${MVNW_DISTRIBUTION_URL:-$(pin distributionUrl)}
 sha256=$(pin distributionSha256Sum)
 home=${MAVEN_USER_HOME:-$HOME/.m2}/wrapper/dists/apache-maven-$(printf %.12s "$sha256")
 
+# Prefers curl and wget, because they use the proxies and certificates of the machine
 download() {
   if command -v curl >/dev/null; then
-    curl -fsSL --connect-timeout 10 -o "$1" "$url" 2>/dev/null
+    curl -fsSL --connect-timeout 10 -o "$1" "$url"
   elif command -v wget >/dev/null; then
     wget -q --timeout=10 --tries=2 -O "$1" "$url"
   else
-    return 1
+    "${JAVA_HOME:+$JAVA_HOME/bin/}java" "$project/.mvn/wrapper/Download.java" "$url" "$1"
   fi
 }
 
@@ -50,19 +51,25 @@ if [ ! -x "$home/bin/mvn" ]; then
   tmp=$(mktemp -d "$home.XXXXXX")
   trap 'rm -rf "$tmp"' EXIT
   trap 'exit 130' HUP INT TERM
-  if download "$tmp/maven.tar.gz"; then
-    actual=$(checksum "$tmp/maven.tar.gz")
-    actual=${actual%% *}
-    [ "$actual" = "$sha256" ] || die "refused $url: its SHA-256 is $actual, not $sha256"
-    tar -xzf "$tmp/maven.tar.gz" -C "$tmp"
-    [ -x "$home/bin/mvn" ] || mv "$tmp"/apache-maven-* "$home"
-  elif version=$(installed_maven); then
-    say "cannot download $url, so using the installed Maven $version"
-    rm -rf "$tmp"
-    exec mvn "$@"
-  else
-    die "cannot download $url (with curl or wget), and no Maven 3.8 or newer is installed"
-  fi
+  pause=1
+  until reason=$(download "$tmp/maven.tar.gz" 2>&1); do
+    if version=$(installed_maven); then
+      say "cannot download $url, so using the installed Maven $version"
+      rm -rf "$tmp"
+      exec mvn "$@"
+    fi
+    # A server that throttles may answer 429 or 503, or drop the connection. So every failure is retried
+    failure="cannot download $url${reason:+ ($reason)}"
+    [ "$pause" -le 32 ] || die "$failure, and no Maven 3.8 or newer is installed"
+    say "$failure; retrying in $pause s"
+    sleep "$pause"
+    pause=$((pause * 2))
+  done
+  actual=$(checksum "$tmp/maven.tar.gz")
+  actual=${actual%% *}
+  [ "$actual" = "$sha256" ] || die "refused $url: its SHA-256 is $actual, not $sha256"
+  tar -xzf "$tmp/maven.tar.gz" -C "$tmp"
+  [ -x "$home/bin/mvn" ] || mv "$tmp"/apache-maven-* "$home"
   rm -rf "$tmp"
 fi
 

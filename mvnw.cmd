@@ -11,7 +11,9 @@ if exist "%home%\bin\mvn.cmd" goto pinned
 set "temporary=%home%.%RANDOM%"
 mkdir "%temporary%"
 if errorlevel 1 exit /b 1
-curl -fsL --connect-timeout 10 -o "%temporary%\maven.tar.gz" "%distributionUrl%" 2>nul
+set "retries=0"
+where /q mvn || set "retries=6"
+curl -fsL --retry %retries% --connect-timeout 10 -o "%temporary%\maven.tar.gz" "%distributionUrl%" 2>nul
 if errorlevel 1 goto installed
 certutil -hashfile "%temporary%\maven.tar.gz" SHA256 | findstr /i /x "%distributionSha256Sum%" >nul
 if errorlevel 1 goto refused
