@@ -14,12 +14,17 @@ import org.slf4j.LoggerFactory;
 /** Builds the image from the jar that was just built. Skips the tests if no Docker engine runs. */
 final class CenterImage implements ExecutionCondition, BeforeAllCallback {
     static final String IMAGE = "dispatch:test";
+    static final String NEEDS_ENGINE = "Needs a Docker engine: run Maven through .ci/engine";
+
+    static boolean hasEngine() {
+        return Answer.of(Map.of(), "sh", "-c", "docker version").status() == 0;
+    }
 
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-        return Answer.of(Map.of(), "sh", "-c", "docker version").status() == 0
+        return hasEngine()
                 ? ConditionEvaluationResult.enabled("A Docker engine runs")
-                : ConditionEvaluationResult.disabled("Needs a Docker engine: run Maven through .ci/engine");
+                : ConditionEvaluationResult.disabled(NEEDS_ENGINE);
     }
 
     @Override
