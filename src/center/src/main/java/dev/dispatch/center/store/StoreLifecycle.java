@@ -1,5 +1,6 @@
 package dev.dispatch.center.store;
 
+import dev.dispatch.grid.cluster.Handover;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.TaskFailures;
@@ -30,6 +31,7 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
 
     private final Rosters rosters;
     private final Instances instances;
+    private final Handover handover;
     private final WriteBehindLoop loop;
     private final DispatchProperties.Store settings;
     private volatile boolean running;
@@ -37,6 +39,7 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
     StoreLifecycle(
             Rosters rosters,
             Instances instances,
+            Handover handover,
             HeroTable table,
             StoreStatus status,
             DispatchProperties properties,
@@ -45,6 +48,7 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
             ApplicationEventPublisher events) {
         this.rosters = rosters;
         this.instances = instances;
+        this.handover = handover;
         this.settings = properties.store();
         boolean isAwaited = settings.acknowledge() == DispatchProperties.Acknowledge.STORED;
         this.loop = new WriteBehindLoop(
@@ -82,16 +86,17 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
         loop.serve(Map.of(HeroDatabase.KIND, rosters));
     }
 
-    /** Saves what any center has not saved yet. The web server has stopped, and the center leaves the cluster next. */
+    /** Saves the unsaved changes of all centers. The web server has stopped, and the center leaves the cluster next. */
     @Override
     public void stop() {
         if (running) {
             running = false;
+            handover.prepareLastSave();
             loop.stop(this::othersStay);
         }
     }
 
-    /** A drained center does not count, because it announces its stop only after its last save. */
+    /** Whether another center is active. A drained center does not count, because it may be stopping unannounced. */
     private boolean othersStay() {
         return instances.successors(instances.self().id()).stream()
                 .anyMatch(center -> center.state() == Instance.State.ACTIVE);

@@ -49,7 +49,7 @@ final class WriteBehindLoop extends StoreLoop<StoreStatus> {
             LongSupplier nanoTime) {
         super(table, status, failures, clock, nanoTime);
         this.table = table;
-        this.stored = new WriteBehindRosters(table, heroes, lostRows, clock, this::recordProgress);
+        this.stored = new WriteBehindRosters(table, heroes, lostRows, clock, this::onBatchSaved);
         this.isAwaited = isAwaited;
         this.othersStay = othersStay;
     }
@@ -78,19 +78,26 @@ final class WriteBehindLoop extends StoreLoop<StoreStatus> {
         stored.retryRejected(isLast);
         boolean hasMore = stored.saveNext(unsaved, maintenance::isDue);
         isRestoringRows &= stored.hasPendingFullSaves();
+        if (isLast && !hasMore) {
+            saveRestOfCluster();
+        }
         status.succeeded();
         recordProgress();
         if (hasMore) {
-            if (isLast && !othersStay.getAsBoolean()) {
-                extendStopTimeout();
-            }
             return 0;
         }
         if (isLast) {
-            saveRestOfCluster();
             return DONE;
         }
         return isAwaited ? PAUSE_IF_AWAITED_MILLIS : PAUSE_MILLIS;
+    }
+
+    private void onBatchSaved() {
+        recordProgress();
+        // A retry is no progress, because it can save the same batch again and again
+        if (!isRetrying() && !othersStay.getAsBoolean()) {
+            extendStopTimeout();
+        }
     }
 
     /**
@@ -101,7 +108,7 @@ final class WriteBehindLoop extends StoreLoop<StoreStatus> {
         stored.saveWithoutRecording(findUnsavedInCluster());
     }
 
-    /** The rosters of all centers that have unsaved changes. Empty if this center has no cluster with rosters any more. */
+    /** The rosters of all centers that have unsaved changes. Empty if this member has ended, or no data member is left. */
     private Map<RosterId, UnsavedChanges> findUnsavedInCluster() {
         try {
             Map<RosterId, UnsavedChanges> unsaved = stored.findUnsaved(rosters.all(), 0);
@@ -125,9 +132,10 @@ final class WriteBehindLoop extends StoreLoop<StoreStatus> {
     /** The turns at a center need no save, because a cold start replays them. */
     @Override
     protected boolean maySkipLastSave() {
+        boolean isLeftToOthers = status.failure() != null && othersStay.getAsBoolean();
         return !hasOwnChanges
                 && !isRestoringRows
-                && (othersStay.getAsBoolean() || findUnsavedInCluster().isEmpty());
+                && (isLeftToOthers || findUnsavedInCluster().isEmpty());
     }
 
     private void report(Map<?, UnsavedChanges> unsaved, int rejectedRows, long now) {

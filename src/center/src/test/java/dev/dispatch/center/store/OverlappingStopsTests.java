@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.patrol.TestCluster;
+import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.InstanceEvent;
 import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.PostgresqlServer;
@@ -12,6 +13,7 @@ import dev.dispatch.testing.Slow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /** The last save of a center covers the rosters of other centers, which may have saved for the last time already. */
 @Slow
@@ -88,9 +91,7 @@ class OverlappingStopsTests {
     @Test
     void lastActiveCenterWaitsForTheSaveOfADrainedOne() {
         TestCenter gotham = start("Gotham");
-        TestCenter metropolis = start("Metropolis");
-        cluster.awaitSize(2);
-        gotham.setDrained(metropolis, true);
+        TestCenter metropolis = startDrainedBeside(gotham);
         Set<String> acknowledged = changeAfterLastSave(gotham, metropolis);
         List<?> requestsToResume = metropolis.events(InstanceEvent.DrainRequested.class);
         CompletableFuture<Boolean> isMetropolisStopping = new CompletableFuture<>();
@@ -106,12 +107,21 @@ class OverlappingStopsTests {
         assertNextStartHas(acknowledged);
     }
 
+    /** A long save could otherwise end with a kill, although a center stays. */
+    @Test
+    void lastActiveCenterResumesADrainedOneBeforeItsSave() {
+        TestCenter gotham = start("Gotham");
+        TestCenter metropolis = startDrainedBeside(gotham);
+
+        gotham.bean(StoreLifecycle.class).stop();
+
+        await().until(() -> metropolis.centers().instances().self().state() == Instance.State.ACTIVE);
+    }
+
     @Test
     void drainedCenterDoesNotWaitForRostersThatAreLost(CapturedOutput log) {
         TestCenter gotham = start("Gotham");
-        TestCenter metropolis = start("Metropolis");
-        cluster.awaitSize(2);
-        gotham.setDrained(metropolis, true);
+        TestCenter metropolis = startDrainedBeside(gotham);
 
         gotham.crash();
         metropolis.leave();
@@ -126,7 +136,8 @@ class OverlappingStopsTests {
         RunningStore.awaitSaved(cluster);
         Set<String> saved = caller.workers().keySet();
 
-        owner.bean(StoreLifecycle.class).stop();
+        Object loop = ReflectionTestUtils.getField(owner.bean(StoreLifecycle.class), "loop");
+        ((WriteBehindLoop) Objects.requireNonNull(loop)).stop(() -> true);
 
         caller.heroes().enlist(40);
         saved.forEach(caller.registry()::terminate);
@@ -137,6 +148,13 @@ class OverlappingStopsTests {
         assertThat(start("Capitol").workers().keySet())
                 .containsExactlyInAnyOrderElementsOf(names)
                 .hasSize(40);
+    }
+
+    private TestCenter startDrainedBeside(TestCenter gotham) {
+        TestCenter metropolis = start("Metropolis");
+        cluster.awaitSize(2);
+        gotham.setDrained(metropolis, true);
+        return metropolis;
     }
 
     private TestCenter start(String city, String... more) {

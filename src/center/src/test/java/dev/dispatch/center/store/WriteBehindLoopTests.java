@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
-import org.springframework.test.util.ReflectionTestUtils;
 
 /** When the last save of a center gives up. The cluster has one roster, with more changes than fit into a batch. */
 class WriteBehindLoopTests {
@@ -73,6 +72,20 @@ class WriteBehindLoopTests {
         now = 2;
         assertThat(loop.step(true)).isZero();
 
-        assertThat(ReflectionTestUtils.getField(loop, "stopTimeoutFrom")).isEqualTo(1L);
+        assertThat(loop).hasFieldOrPropertyWithValue("stopTimeoutFrom", 1L);
+    }
+
+    @Test
+    void savedRosterOfAnotherCenterRestartsTheTimeoutUnlessItIsARetry() {
+        when(table.save(any()))
+                .thenReturn(Map.of())
+                .thenThrow(new StoreException("The store is busy", false))
+                .thenReturn(Map.of());
+
+        for (now = 1; now <= 3; now++) {
+            loop.step(true);
+        }
+
+        assertThat(loop).hasFieldOrPropertyWithValue("stopTimeoutFrom", 1L);
     }
 }

@@ -128,7 +128,7 @@ public class Handover implements DisposableBean {
         }
     }
 
-    /** Must be called between the last turn and the last save. An active instance leaves now, while it still saves. */
+    /** Must be called right before the last save. An active instance {@linkplain #leave leaves} now, while it still saves. */
     public void prepareLastSave() {
         announceStop();
         if (instances.self().state() == State.LEAVING) {

@@ -121,7 +121,7 @@ class MemberLifecycle implements SmartLifecycle, MembershipListener, Application
         publish(new InstanceEvent.Joined(self.name()));
     }
 
-    /** Announces the shutdown before the web server stops, so that open pages show it. */
+    /** Announces the shutdown before the web server stops, so that open pages show it. A drained instance announces it later. */
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
         if (running) {

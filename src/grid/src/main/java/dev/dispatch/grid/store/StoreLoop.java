@@ -194,6 +194,11 @@ public abstract class StoreLoop<S extends StoreStatus> {
     /** Whether a shutdown would lose nothing if it gave up on a last save that fails. */
     protected abstract boolean maySkipLastSave();
 
+    /** Whether the step before the present one has failed. */
+    protected final boolean isRetrying() {
+        return backoffMillis > 0;
+    }
+
     public final void recordProgress() {
         status.recordProgress(nanoTime.getAsLong());
     }

@@ -22,7 +22,7 @@ public class AllowedHosts {
     private final Set<String> configured = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     private final String bindAddress;
 
-    /** Lazy, because a silent name server delays the lookup by seconds, except on Linux. */
+    /** Lazy, because outside Linux the name needs a DNS lookup, which can take seconds. */
     private final Supplier<String> machineName = SingletonSupplier.of(HostName::local);
 
     AllowedHosts(DispatchProperties properties, CenterProperties settings) {
