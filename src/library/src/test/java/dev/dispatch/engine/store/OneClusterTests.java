@@ -1,6 +1,7 @@
 package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -9,21 +10,33 @@ import dev.dispatch.grid.member.HostName;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -261,19 +274,66 @@ class OneClusterTests {
 
     @Test
     void instancesThatStopTogetherSaveTheirRestAndLeaveNoRow() {
-        String url = TestDatabase.POSTGRESQL.create(folder);
-        IntStream.range(0, 3).forEach(each -> start(url, "--dispatch.store.acknowledge=memory"));
-        IntStream.range(0, 100).forEach(each -> workers(contexts.get(each % 3)).enlist("item-" + each, ASLEEP));
+        assertOverlappingStopsLoseNothing(TestDatabase.POSTGRESQL, () -> 0);
+    }
 
-        contexts.stream()
-                .map(context -> CompletableFuture.runAsync(context::close, new SimpleAsyncTaskExecutor()))
-                .toList()
-                .forEach(CompletableFuture::join);
+    @RepeatedTest(20)
+    @Nightly
+    void stopsWithRandomGapsLoseNoAcknowledgedChange(RepetitionInfo repetition) {
+        int seed = repetition.getCurrentRepetition();
+        Random delays = new Random(seed);
+        assertOverlappingStopsLoseNothing(
+                seed % 2 == 0 ? TestDatabase.POSTGRESQL : TestDatabase.SQLITE, () -> delays.nextInt(600));
+    }
+
+    /** Stops three instances, each after its own delay, while their callers enlist and terminate workers. */
+    private void assertOverlappingStopsLoseNothing(TestDatabase database, IntSupplier delayMillis) {
+        String url = database.create(folder);
+        IntStream.range(0, 3).forEach(each -> start(url, "--dispatch.store.acknowledge=memory"));
+        Executor threads = new SimpleAsyncTaskExecutor();
+        Set<String> living = ConcurrentHashMap.newKeySet();
+        Set<String> terminated = ConcurrentHashMap.newKeySet();
+        List<CompletableFuture<?>> tasks = new ArrayList<>();
+        for (ConfigurableApplicationContext instance : contexts) {
+            Workers<Item> workers = workers(instance);
+            String prefix = "item-" + contexts.indexOf(instance) + "-";
+            tasks.add(CompletableFuture.runAsync(() -> callUntilRefused(workers, prefix, living, terminated), threads));
+        }
+        await().until(() -> terminated.size() >= 100);
+
+        contexts.forEach(instance -> tasks.add(CompletableFuture.runAsync(
+                instance::close,
+                CompletableFuture.delayedExecutor(delayMillis.getAsInt(), TimeUnit.MILLISECONDS, threads))));
+        assertThat(CompletableFuture.allOf(tasks.toArray(CompletableFuture<?>[]::new)))
+                .succeedsWithin(START);
 
         JdbcTemplate sql = new JdbcTemplate(TestDatabase.connect(url));
-        assertThat(sql.queryForList("SELECT name FROM dispatch_workers")).hasSize(100);
+        Set<String> stored = new HashSet<>(
+                sql.queryForList("SELECT name FROM dispatch_workers WHERE ended_at IS NULL", String.class));
+        assertThat(living)
+                .isNotEmpty()
+                .filteredOn(name -> !stored.contains(name))
+                .as("lost")
+                .isEmpty();
+        assertThat(terminated).filteredOn(stored::contains).as("back again").isEmpty();
         assertThat(sql.queryForList("SELECT process FROM dispatch_instances UNION SELECT process FROM dispatch_views"))
                 .isEmpty();
+    }
+
+    /** Notes each acknowledged change. A worker whose call is refused is in neither set. */
+    private static void callUntilRefused(
+            Workers<Item> workers, String prefix, Set<String> living, Set<String> terminated) {
+        assertThatExceptionOfType(WorkersUnavailableException.class).isThrownBy(() -> {
+            for (int number = 0; number < 1_000_000; number++) {
+                workers.enlist(prefix + number, ASLEEP);
+                living.add(prefix + number);
+                String old = prefix + number / 2;
+                if (living.remove(old)) {
+                    workers.terminate(old);
+                    terminated.add(old);
+                }
+            }
+        });
     }
 
     @ParameterizedTest
