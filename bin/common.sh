@@ -198,6 +198,8 @@ request() (
   } >&3
   while IFS= read -r -t 5 line <&3 || [ -n "$line" ]; do
     printf '%s\n' "$line"
+    # After a timeout, bash 3.2 of macOS leaves the variable unchanged
+    line=
   done
 )
 get() { request GET "$@"; }

@@ -3,6 +3,8 @@ package dev.dispatch.center.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -63,6 +65,21 @@ class ScriptTests {
     void commandForOneCenterNeedsItsCity(String command) {
         assertThat(Answer.of(Map.of(), "bin/cluster", command))
                 .isEqualTo(new Answer(1, "dispatch: the city is missing: bin/cluster %s CITY%n".formatted(command)));
+    }
+
+    /** The function stands in for {@code read} of bash 3.2, which fails on a timeout without setting its variable. */
+    @Test
+    void requestEndsWhenTheResponseStalls() throws IOException {
+        String script = """
+                . bin/common.sh
+                calls=0
+                read() { ((++calls == 1)) && line='HTTP/1.1 200'; }
+                get "$0" /readyz | head -3
+                """;
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(Answer.of(Map.of(), "bash", "-c", script, "" + server.getLocalPort()))
+                    .isEqualTo(new Answer(0, "HTTP/1.1 200\n"));
+        }
     }
 
     @Test
