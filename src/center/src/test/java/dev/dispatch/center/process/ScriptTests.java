@@ -8,9 +8,12 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.FileSystemUtils;
 
@@ -65,6 +68,19 @@ class ScriptTests {
     void commandForOneCenterNeedsItsCity(String command) {
         assertThat(Answer.of(Map.of(), "bin/cluster", command))
                 .isEqualTo(new Answer(1, "dispatch: the city is missing: bin/cluster %s CITY%n".formatted(command)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "bin/cluster, docs/center/operations.md",
+        "bin/compose-restart, docs/center/operations.md",
+        "bin/example, docs/library/deploys.md"
+    })
+    void scriptAllowsTheGracePeriodOfTheManual(Path script, Path manual) throws IOException {
+        Matcher seconds = Pattern.compile("Allow (\\d+) s [^.]*a kill").matcher(Files.readString(manual));
+
+        assertThat(seconds.find()).isTrue();
+        assertThat(Files.readAllLines(script)).contains("leave_limit=" + seconds.group(1));
     }
 
     /** The function stands in for {@code read} of bash 3.2, which fails on a timeout without setting its variable. */
