@@ -41,6 +41,15 @@ register() {
 unregister() { rm -f "$pid_files/$1.$$"; }
 none_registered() { [ -z "$(registered "$1")" ]; }
 
+# registered_before NAME FILE: whether a running process with that name is older than that file
+registered_before() {
+  local pid
+  for pid in $(registered "$1"); do
+    if [ "$2" -nt "$pid_files/$1.$pid" ]; then return 0; fi
+  done
+  return 1
+}
+
 # terminate NAME: sends SIGTERM to the processes with that name
 terminate() {
   local pid

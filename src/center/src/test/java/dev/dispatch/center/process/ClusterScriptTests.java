@@ -12,11 +12,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,6 +37,7 @@ class ClusterScriptTests {
     private final List<Process> scripts = new ArrayList<>();
     private final Set<String> silent = ConcurrentHashMap.newKeySet();
     private final Set<String> loading = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger refusedProbes = new AtomicInteger();
 
     @TempDir
     private Path project;
@@ -141,15 +145,66 @@ class ClusterScriptTests {
     }
 
     @Test
+    void stopFailsTheBuildTaskAndTheNextBuildStartsOver() throws IOException {
+        write("bin/build", Files.readString(Path.of("bin/build")));
+        write("mvnw", """
+                #!/bin/sh
+                mkdir -p src/center/target
+                touch src/center/target/dispatch.jar target/dispatch.jar
+                CITY_NAME=maven exec jdk/bin/java
+                """);
+
+        for (int run = 0; run < 2; run++) {
+            Process task = startTask("Build Dispatch", Map.of());
+            await().until(() -> isRunning("maven"));
+
+            assertThat(stop()).contains("cancelling the start");
+
+            assertThat(isRunning("maven")).isFalse();
+            assertThat(task.onExit().join().exitValue()).isEqualTo(143);
+        }
+    }
+
+    @Test
+    void taskTrainsWhenTheCentersAreReadyAndUntilItsCenterEnds() throws IOException {
+        write("bin/build", "#!/bin/sh\nCITY_NAME=training exec jdk/bin/java\n");
+        loading.add("Metropolis");
+        startCenterTask("Metropolis");
+        Process gotham = startCenterTask("Gotham");
+        await().until(() -> refusedProbes.get() >= 2);
+        assertThat(isRunning("training")).isFalse();
+
+        loading.clear();
+        await().until(() -> isRunning("training"));
+
+        gotham.destroyForcibly();
+        await().until(() -> !isRunning("training"));
+    }
+
+    @Test
+    void rerunNamesTheCentersOfAnOlderBuild() throws IOException {
+        String line = "dispatch: an older build still runs in Metropolis; run ";
+        String lineOfTask = line + "the task \"Restart Dispatch Cluster\"";
+        Path log = project.resolve("log");
+        Files.createDirectory(project.resolve("target/center/lib"));
+        Process metropolis = startCenterTask("Metropolis");
+        startTask("Build Dispatch", Map.of()).onExit().join();
+        assertThat(log).hasContent("dispatch: the build is up to date");
+
+        Path pidFile = project.resolve("target/pids/%d.%d".formatted(port("Metropolis"), metropolis.pid()));
+        Files.setLastModifiedTime(pidFile, FileTime.fromMillis(0));
+
+        startTask("Build Dispatch", Map.of()).onExit().join();
+        assertThat(log).content().containsOnlyOnce(lineOfTask);
+        startCenterTask("Capitol");
+        assertThat(log).content().containsOnlyOnce(lineOfTask);
+        assertThat(outputOfStart()).containsOnlyOnce(line).contains(line + "bin/cluster restart");
+    }
+
+    @Test
     void stopEndsASingleCenterThatStarts() throws IOException {
         silent.add("Gotham");
-        Process center = start(
-                "bin/center",
-                Map.of(
-                        "CITY_NAME",
-                        "Gotham",
-                        "PORT",
-                        "" + servers.get(0).getAddress().getPort()));
+        Process center = start("bin/center", Map.of("CITY_NAME", "Gotham", "PORT", "" + port("Gotham")));
         await().until(() -> isRunning("Gotham"));
 
         assertThat(stop()).contains("no center answers any more");
@@ -161,9 +216,7 @@ class ClusterScriptTests {
     void stopSparesAProcessThatReusesTheIdOfACenter() throws IOException {
         Process other = start("jdk/bin/java", Map.of("CITY_NAME", "other"));
         await().until(() -> isRunning("other"));
-        write(
-                "target/pids/%d.%d".formatted(servers.get(0).getAddress().getPort(), other.pid()),
-                "[an earlier start]\n");
+        write("target/pids/%d.%d".formatted(port("Gotham"), other.pid()), "[an earlier start]\n");
 
         assertThat(stop()).contains("no center to stop");
 
@@ -177,11 +230,28 @@ class ClusterScriptTests {
         return Files.readString(log);
     }
 
-    private Process start(String script, Map<String, String> settings) throws IOException {
+    private int port(String city) {
+        return servers.get(CITIES.indexOf(city)).getAddress().getPort();
+    }
+
+    private Process startCenterTask(String city) throws IOException {
+        String label = city.equals("Capitol") ? "Capitol City" : city;
+        Process task = startTask(label, Map.of("CITY_NAME", city, "PORT", "" + port(city)));
+        await().until(() -> isRunning(city));
+        return task;
+    }
+
+    private Process startTask(String label, Map<String, String> settings) throws IOException {
+        String[] words = EditorTaskTests.task(label).path("command").asString().split(" ", -1);
+        return start(words[0], settings, Arrays.copyOfRange(words, 1, words.length));
+    }
+
+    private Process start(String script, Map<String, String> settings, String... arguments) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(project.resolve(script).toString())
                 .directory(project.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(project.resolve("log").toFile());
+        builder.command().addAll(List.of(arguments));
         builder.environment().keySet().retainAll(Set.of("PATH"));
         builder.environment().put("JAVA_HOME", project.resolve("jdk").toString());
         builder.environment().putAll(settings);
@@ -205,6 +275,7 @@ class ClusterScriptTests {
                 ProcessHandle.of(pid(city)).ifPresent(ProcessHandle::destroy);
                 send(exchange, 202, "{}");
             } else if (exchange.getRequestURI().getPath().equals("/readyz") && loading.contains(city)) {
+                refusedProbes.incrementAndGet();
                 send(exchange, 503, "{}");
             } else if (exchange.getRequestURI().getPath().equals("/actuator/health/readiness")) {
                 send(exchange, 503, "{\"details\":{\"heroes\":\"not loaded yet: disk full\"}}");
