@@ -2,9 +2,8 @@ package dev.dispatch.grid.cluster;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import dev.dispatch.grid.member.MemberAddresses;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.time.InstantSource;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -81,11 +80,7 @@ public class LocalInstance {
 
     /** Whether this machine still has {@link #address()}. Otherwise, no other instance can reach this one. */
     public boolean hasAddress() {
-        try {
-            return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
-        } catch (SocketException e) {
-            return true; // unknown, for example because too many files are open
-        }
+        return MemberAddresses.isOwn(address);
     }
 
     /** The address of the console of this instance; empty if there is none. */

@@ -8,6 +8,8 @@ import dev.dispatch.grid.settings.ListenAddress;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.Terms;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.security.Security;
 import java.time.Duration;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -26,8 +29,11 @@ import org.slf4j.LoggerFactory;
 /** Where to search for other members. Names are resolved anew before each search. Thread-safe. */
 public class MemberAddresses extends TcpIpConfig {
     /** How long a start waits for names that cannot be resolved. A JVM remembers a failed lookup for 10 s, unless it is told otherwise. */
-    static final Duration LOOKUP_TIMEOUT =
+    private static final Duration LOOKUP_TIMEOUT =
             Duration.ofSeconds("1".equals(Security.getProperty("networkaddress.cache.negative.ttl")) ? 15 : 25);
+
+    /** How long a start waits for a headless service. CoreDNS can cache an answer for 30 s, and the JVM for 30 s more. */
+    private static final Duration SERVICE_TIMEOUT = Duration.ofSeconds(65);
 
     private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(1);
 
@@ -47,6 +53,7 @@ public class MemberAddresses extends TcpIpConfig {
     private final Cluster cluster;
     private final InetAddress bind;
     private final Set<String> unknown = ConcurrentHashMap.newKeySet();
+    private final long createdAt = System.nanoTime();
 
     MemberAddresses(DispatchProperties properties) {
         this.cluster = properties.cluster();
@@ -59,18 +66,19 @@ public class MemberAddresses extends TcpIpConfig {
     }
 
     /**
-     * Waits until all names are known: after one failed lookup, a member would start a cluster of its own. After {@code timeout} it does,
+     * Waits until all names are known: after one failed lookup, a member would start a cluster of its own. After a timeout it does,
      * because the other members may never have run.
      *
      * @throws StartRefusedException if an address is invalid, or if the name of a headless service is still unknown, which includes
      *     this member
      */
-    void awaitNames(Duration timeout) {
-        long start = System.nanoTime();
+    void awaitNames() {
         getMembers();
-        while (!unknown.isEmpty() && System.nanoTime() - start < timeout.toNanos()) {
-            LockSupport.parkNanos(LOOKUP_INTERVAL.toNanos());
-            ProcessShutdown.refuseStartIfInProgress();
+        if (!unknown.isEmpty()) {
+            log.info("Waiting up to {} s for DNS to resolve {}", timeout().toSeconds(), String.join(",", unknown));
+        }
+        while (!unknown.isEmpty() && mayWait()) {
+            pause();
             getMembers();
         }
         if (!unknown.isEmpty() && cluster.discovery() == Discovery.KUBERNETES) {
@@ -78,6 +86,65 @@ public class MemberAddresses extends TcpIpConfig {
                             "dispatch.cluster.members=%s: must be the DNS name of a headless service with publishNotReadyAddresses")
                     .formatted(String.join(",", cluster.members())));
         }
+    }
+
+    /**
+     * Runs the search of a start, and repeats it while it finds no member in a stale answer of DNS. Otherwise pods that
+     * start together would each form a cluster. After a timeout the start goes on, because some services list only
+     * ready pods.
+     *
+     * @param search returns whether it has found a member
+     */
+    void searchUntilCurrent(BooleanSupplier search) {
+        for (int attempt = 1; ; attempt++) {
+            boolean isStale = isStale(); // before the search, because the answer can change meanwhile
+            if (search.getAsBoolean() || !isStale || !mayWait()) {
+                return;
+            }
+            if (attempt == 1) {
+                log.info(
+                        Terms.of("No instance answers at {}; waiting up to {} s for DNS to list this pod there"),
+                        String.join(",", cluster.members()),
+                        timeout().minus(elapsed()).toSeconds());
+            }
+            pause();
+        }
+    }
+
+    /** Whether the headless service lacks this pod. It can then lack other new pods too. */
+    private boolean isStale() {
+        List<String> hosts =
+                cluster.members().stream().map(MemberAddresses::host).toList();
+        return cluster.discovery() == Discovery.KUBERNETES
+                && hosts.stream().anyMatch(NAME.asMatchPredicate())
+                && hosts.stream().flatMap(this::resolve).noneMatch(MemberAddresses::isOwn);
+    }
+
+    /** Whether this machine has the address. True if that is unknown, for example because too many files are open. */
+    public static boolean isOwn(InetAddress address) {
+        try {
+            return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException e) {
+            return true;
+        }
+    }
+
+    /** All waits of a start share one timeout, so that they fit into a startup probe. */
+    private boolean mayWait() {
+        return elapsed().compareTo(timeout()) < 0;
+    }
+
+    private Duration timeout() {
+        return cluster.discovery() == Discovery.KUBERNETES ? SERVICE_TIMEOUT : LOOKUP_TIMEOUT;
+    }
+
+    Duration elapsed() {
+        return Duration.ofNanos(System.nanoTime() - createdAt);
+    }
+
+    void pause() {
+        LockSupport.parkNanos(LOOKUP_INTERVAL.toNanos());
+        ProcessShutdown.refuseStartIfInProgress();
     }
 
     /** An entry of {@code dispatch.cluster.members} without its port. */

@@ -51,7 +51,7 @@ public final class MemberNetwork {
         switch (cluster.discovery()) {
             case TCP, KUBERNETES -> {
                 MemberAddresses addresses = new MemberAddresses(properties);
-                addresses.awaitNames(MemberAddresses.LOOKUP_TIMEOUT);
+                addresses.awaitNames();
                 join.setTcpIpConfig(addresses.setEnabled(true));
             }
             case DATABASE -> {

@@ -80,6 +80,16 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
      * @throws StartRefusedException if a member of this cluster has other settings for TLS
      */
     void searchAtStart() {
+        if (config.getAdvancedNetworkConfig().getJoin().getTcpIpConfig() instanceof MemberAddresses addresses) {
+            addresses.searchUntilCurrent(this::search);
+        } else {
+            search();
+        }
+    }
+
+    /** Returns whether a member has answered. A caller does not count, because it tells nothing about the other voters. */
+    private boolean search() {
+        silent.clear();
         Map<Address, HandshakeProbe.Answer> answers = Probes.inParallel(getPossibleAddresses(), probe::ask);
         answers.forEach((address, answer) -> {
             StartRefusedException refusal = probe.refusal(address, answer);
@@ -92,6 +102,7 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
                 silent.add(address);
             }
         });
+        return answers.containsValue(HandshakeProbe.Answer.MEMBER);
     }
 
     /** Lets a member that has started later take part in Hazelcast's election of the first master. Two members could win if they asked different voters. */

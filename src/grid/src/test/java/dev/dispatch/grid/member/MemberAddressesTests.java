@@ -10,6 +10,9 @@ import dev.dispatch.testing.TestSettings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -78,10 +81,10 @@ class MemberAddressesTests {
 
     @Test
     void unknownNameIsWarnedOfOnceAndLookedUpAgain(CapturedOutput output) {
-        ToggledNames addresses = new ToggledNames("metropolis:5711,10.0.0.7");
+        CachedName addresses = new CachedName("tcp", "metropolis:5711,10.0.0.7", "", 1, "10.0.0.8 10.0.0.9");
         assertThat(addresses.getMembers()).containsExactly("10.0.0.7:5701");
         assertThat(addresses.getMembers()).containsExactly("10.0.0.7:5701");
-        addresses.known = true;
+        addresses.pause();
         assertThat(addresses.getMembers()).containsExactly("10.0.0.8:5711", "10.0.0.9:5711", "10.0.0.7:5701");
 
         assertThat(output.getAll().lines().filter(line -> line.contains("MemberAddresses")))
@@ -90,33 +93,71 @@ class MemberAddressesTests {
                 .contains("cannot resolve metropolis; trying again");
     }
 
-    @Test
-    void startWaitsForNamesAndGoesOnWithoutThem() {
-        ToggledNames addresses = new ToggledNames("metropolis");
+    @ParameterizedTest
+    @CsvSource({"tcp, 0, 0", "tcp, 10, 10", "tcp, 99, 25", "kubernetes, 0, 0", "kubernetes, 40, 40"})
+    void startWaitsForAnUnknownName(String discovery, int cachedSeconds, int waitedSeconds) {
+        CachedName addresses = new CachedName(discovery, "metropolis", "", cachedSeconds, "127.0.0.1");
 
-        addresses.awaitNames(Duration.ofMillis(1));
-        assertThat(addresses.getMembers()).isEmpty();
+        addresses.awaitNames();
 
-        addresses.known = true;
-        addresses.awaitNames(MemberAddresses.LOOKUP_TIMEOUT);
-        assertThat(addresses.getMembers()).hasSize(2);
+        assertThat(addresses.elapsed()).hasSeconds(waitedSeconds);
     }
 
     @Test
     void startIsRefusedWithoutTheNameOfAHeadlessService() {
-        MemberAddresses addresses = new MemberAddresses(
-                TestSettings.of("dispatch.cluster.discovery=kubernetes", "dispatch.cluster.members=unknown.invalid"));
-
         assertThatExceptionOfType(StartRefusedException.class)
-                .isThrownBy(() -> addresses.awaitNames(Duration.ofMillis(1)))
-                .withMessageStartingWith("dispatch.cluster.members=unknown.invalid: must be");
+                .isThrownBy(new CachedName("kubernetes", "metropolis", "", 0, "")::awaitNames)
+                .withMessageStartingWith("dispatch.cluster.members=metropolis: must be");
     }
 
-    private static final class ToggledNames extends MemberAddresses {
-        boolean known;
+    /** This pod is 127.0.0.1, a member runs at 203.0.113.1, and the pod at 203.0.113.2 is gone. */
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # discovery, members, cached answer, answer after 60 s, time of the last search
+            kubernetes, metropolis,      203.0.113.2,           127.0.0.1,   60
+            kubernetes, metropolis:5701, 203.0.113.2,           127.0.0.1,   60
+            kubernetes, metropolis,      203.0.113.2 127.0.0.1, '',          0
+            # A service that lists only ready pods
+            kubernetes, metropolis,      203.0.113.1,           '',          0
+            kubernetes, metropolis,      203.0.113.2,           203.0.113.1, 60
+            kubernetes, metropolis,      203.0.113.2,           '',          65
+            kubernetes, metropolis,      '',                    203.0.113.2, 65
+            # No service
+            kubernetes, 203.0.113.2,     '',                    '',          0
+            tcp,        metropolis,      203.0.113.2,           127.0.0.1,   0
+            """)
+    void podSearchesUntilItFindsAMemberOrItself(
+            String discovery, String members, String cached, String current, int seconds) {
+        CachedName addresses = new CachedName(discovery, members, cached, 60, current);
+        List<Duration> searches = new ArrayList<>();
 
-        ToggledNames(String members) {
-            super(searching(members));
+        addresses.awaitNames();
+        addresses.searchUntilCurrent(() -> {
+            searches.add(addresses.elapsed());
+            return addresses.getMembers().contains("203.0.113.1:5701");
+        });
+
+        assertThat(searches).endsWith(Duration.ofSeconds(seconds));
+    }
+
+    /** Resolves the name "metropolis" through a cache, in virtual time. An empty answer means that the name is unknown. */
+    private static final class CachedName extends MemberAddresses {
+        private final Supplier<String> answer;
+        private int seconds;
+
+        CachedName(String discovery, String members, String cached, int cachedSeconds, String current) {
+            super(TestSettings.of("dispatch.cluster.discovery=" + discovery, "dispatch.cluster.members=" + members));
+            answer = () -> seconds < cachedSeconds ? cached : current;
+        }
+
+        @Override
+        Duration elapsed() {
+            return Duration.ofSeconds(seconds);
+        }
+
+        @Override
+        void pause() {
+            seconds++;
         }
 
         @Override
@@ -124,10 +165,14 @@ class MemberAddressesTests {
             if (!host.equals("metropolis")) {
                 return super.lookUp(host);
             }
-            if (!known) {
+            if (answer.get().isEmpty()) {
                 throw new UnknownHostException(host);
             }
-            return new InetAddress[] {InetAddress.getByName("10.0.0.8"), InetAddress.getByName("10.0.0.9")};
+            List<InetAddress> addresses = new ArrayList<>();
+            for (String address : answer.get().split(" ", -1)) {
+                addresses.add(InetAddress.getByName(address));
+            }
+            return addresses.toArray(InetAddress[]::new);
         }
     }
 
