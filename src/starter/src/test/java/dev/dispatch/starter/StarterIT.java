@@ -164,7 +164,7 @@ class StarterIT {
         running.awaitOutput(HostApplication.READY);
 
         assertThat(start(Host.MINIMAL, second).awaitExit(1))
-                .contains("stop all its instances first (on Kubernetes, use Recreate once)")
+                .contains("stop all its instances first (on Kubernetes, scale to 0)")
                 .doesNotContain(TURN, "\tat ");
         assertThat(get(running, "/dispatch/api/workers")).contains("\"workers\":50");
     }

@@ -202,8 +202,10 @@ public record NameClaims(
 
     private void requireFree(String name, @Nullable Claim holder) {
         if (holder != null) {
-            throw new StartRefusedException(Terms.of(
-                            "dispatch.instance-name %s is taken by the instance at %s; choose another, or leave it unset for the next free one")
+            String message = properties.instanceName() == null
+                    ? "%s is taken by the instance at %s, because the two ran in separate clusters. A restart chooses a free name"
+                    : "dispatch.instance-name %s is taken by the instance at %s; choose another, or leave it unset for the next free one";
+            throw new StartRefusedException(Terms.of(message)
                     .formatted(
                             name,
                             member(holder)

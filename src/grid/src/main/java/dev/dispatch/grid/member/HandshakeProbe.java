@@ -113,7 +113,7 @@ record HandshakeProbe(Node node, @Nullable MemberTls tls) {
                 : "dispatch.cluster.tls is " + (tls != null) + ", but " + (tls == null)
                         + " at the instance at %s; all instances of a cluster must have the same";
         return new StartRefusedException(
-                Terms.of(difference + ". To change it, stop all instances first (on Kubernetes, use Recreate once)")
+                Terms.of(difference + ". To change it, stop all instances first (on Kubernetes, scale to 0)")
                         .formatted(address));
     }
 

@@ -97,7 +97,7 @@ class HazelcastConfiguration {
                 }
                 if (context.isIncompatible()) {
                     throw new StartRefusedException(Terms.of(
-                                    "Cluster %s runs a version of Dispatch that this one cannot join; stop all its instances first (on Kubernetes, use Recreate once), or set another dispatch.cluster.name")
+                                    "Cluster %s runs a version of Dispatch that this one cannot join; stop all its instances first (on Kubernetes, scale to 0), or set another dispatch.cluster.name")
                             .formatted(config.getClusterName()));
                 }
                 if (!context.isRefused()) {

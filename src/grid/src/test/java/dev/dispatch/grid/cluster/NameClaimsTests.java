@@ -108,7 +108,9 @@ class NameClaimsTests {
         center.extend(() -> "", UnaryOperator.identity());
         LocalInstance application = new LocalInstance(member, InstantSource.system(), "Gotham", status -> {});
 
-        assertThatThrownBy(() -> claims.renew(center)).hasMessageContaining("Gotham is taken");
+        assertThatThrownBy(() -> claims.renew(center))
+                .hasMessageStartingWith("Gotham is taken")
+                .hasMessageEndingWith("A restart chooses a free name");
         claims.renew(application);
 
         assertThat(application.name()).isEqualTo("Metropolis");

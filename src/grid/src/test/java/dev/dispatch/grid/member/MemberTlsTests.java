@@ -214,7 +214,8 @@ class MemberTlsTests {
 
         assertThatExceptionOfType(StartRefusedException.class)
                 .isThrownBy(() -> members.start(members.config(multicast), OTHER_KEY, null))
-                .withMessageStartingWith("The TLS key differs");
+                .withMessageStartingWith("The TLS key differs")
+                .withMessageEndingWith("(on Kubernetes, scale to 0)");
     }
 
     private HazelcastInstance start(@Nullable MemberTls tls) {
