@@ -1,10 +1,18 @@
 package dev.dispatch.center.operations;
 
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.grid.cluster.InstanceEvent;
+import dev.dispatch.grid.member.ProcessShutdown;
 import dev.dispatch.grid.settings.StartRefusedException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
@@ -14,12 +22,30 @@ import org.springframework.stereotype.Component;
  * refuse it after its start.
  */
 @Component
-record GracefulExit(ApplicationContext context) {
+class GracefulExit {
     private static final Logger log = LoggerFactory.getLogger(GracefulExit.class);
 
+    private final ApplicationContext context;
+    private final Duration delay;
+    private final AtomicBoolean isRequested = new AtomicBoolean();
+
+    GracefulExit(ApplicationContext context, CenterProperties settings) {
+        this.context = context;
+        this.delay = settings.shutdownDelay();
+    }
+
+    /** Gives load balancers time to notice. SIGTERM needs no such delay, because it follows the pause of {@code preStop}. */
     @EventListener
     void on(InstanceEvent.ShutdownRequested event) {
-        exit(0);
+        if (isRequested.getAndSet(true)) {
+            return;
+        }
+        AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+        if (!delay.isZero()) {
+            log.info("This center is no longer ready, and shuts down in {} s", delay.toSeconds());
+        }
+        CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(() -> exit(0));
     }
 
     @EventListener
@@ -28,7 +54,10 @@ record GracefulExit(ApplicationContext context) {
         exit(1);
     }
 
-    private void exit(int status) {
+    void exit(int status) {
+        if (ProcessShutdown.inProgress()) {
+            return;
+        }
         // On a thread of its own: the shutdown waits for the thread that publishes the event
         Thread exit = new Thread(() -> System.exit(SpringApplication.exit(context, () -> status)), "shutdown");
         // A daemon would not keep the JVM alive, and the process could end with status 0

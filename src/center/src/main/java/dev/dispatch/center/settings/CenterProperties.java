@@ -21,6 +21,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param publishedPorts the host ports that are mapped to the HTTP ports of the centers, for example by Docker
  * @param allowedHosts host names besides localhost that requests may address
  * @param trustedProxies addresses and ranges of proxies whose {@code X-Forwarded-*} headers count
+ * @param shutdownDelay how long a center still serves after a request to shut down, while it reports that it is not ready
  */
 @ConfigurationProperties("dispatch")
 public record CenterProperties(
@@ -29,6 +30,7 @@ public record CenterProperties(
         @Nullable PortRange publishedPorts,
         @DefaultValue List<String> allowedHosts,
         @DefaultValue List<String> trustedProxies,
+        @DefaultValue("0s") Duration shutdownDelay,
         @DefaultValue Patrol patrol,
         @DefaultValue Hero hero,
         @DefaultValue Store store,
@@ -47,6 +49,8 @@ public record CenterProperties(
         publicUrl = publicUrl == null || publicUrl.isEmpty() ? null : origin(publicUrl);
         SettingsValidator limits = new SettingsValidator();
         limits.range("port", port == null ? 0 : port, 0, SettingsValidator.MAX_PORT);
+        // The reservation of a shutdown expires after a minute
+        limits.range("shutdown-delay", shutdownDelay, 0, ChronoUnit.SECONDS, 45, ChronoUnit.SECONDS);
         limits.range("patrol.beat", patrol.beat(), 10, ChronoUnit.MILLIS, 1, ChronoUnit.SECONDS);
         limits.range("hero.turn-interval", hero.turnInterval(), 50, ChronoUnit.MILLIS, 24, ChronoUnit.HOURS);
         limits.range("hero.rest-probability", hero.restProbability(), 0, 1);
