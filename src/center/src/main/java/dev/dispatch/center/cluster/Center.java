@@ -13,6 +13,7 @@ import java.util.UUID;
  * @param id the id of the cluster member; it changes when the center restarts or merges back into the cluster
  * @param city unique among live centers
  * @param url the URL of its console; empty while unknown
+ * @param pod the host name of its pod; empty without the discovery {@code kubernetes}, and while unknown
  * @param heroes the superheroes at home there, about one second old
  * @param turnsPerSecond averaged over the last few seconds
  * @param startedAt when its process started; for a joining center, the present time
@@ -28,6 +29,7 @@ public record Center(
         UUID id,
         String city,
         String url,
+        String pod,
         State state,
         long heroes,
         double turnsPerSecond,
@@ -55,6 +57,7 @@ public record Center(
                 id,
                 city,
                 url,
+                pod,
                 known,
                 heroes,
                 turnsPerSecond,

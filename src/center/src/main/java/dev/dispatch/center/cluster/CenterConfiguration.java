@@ -10,6 +10,7 @@ import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.cluster.MicrometerMeters;
 import dev.dispatch.grid.cluster.NameClaims;
 import dev.dispatch.grid.member.CompactType;
+import dev.dispatch.grid.member.HostName;
 import dev.dispatch.grid.member.MemberConfig;
 import dev.dispatch.grid.member.MemberConfigCustomizer;
 import dev.dispatch.grid.settings.DispatchProperties;
@@ -72,13 +73,17 @@ class CenterConfiguration {
             InstantSource clusterClock) {
         InetAddress bind = ListenAddress.bindAddress(properties);
         int port = HttpAddress.choosePort(settings, bind, port(instance.name()));
+        boolean isPod = properties.cluster().discovery() == DispatchProperties.Discovery.KUBERNETES;
         // Behind published ports, the public URL is known only once a browser uses it; behind a service, all centers
         // have its URL
-        boolean isUrlPublic = settings.publicUrl() != null
-                || (settings.publishedPorts() == null
-                        && properties.cluster().discovery() != DispatchProperties.Discovery.KUBERNETES);
+        boolean isUrlPublic = settings.publicUrl() != null || (settings.publishedPorts() == null && !isPod);
         LocalCenter center = new LocalCenter(
-                instance, clusterClock, port, HttpAddress.url(settings, bind, instance.address(), port), isUrlPublic);
+                instance,
+                clusterClock,
+                port,
+                HttpAddress.url(settings, bind, instance.address(), port),
+                isUrlPublic,
+                isPod ? HostName.local() : "");
         instance.extend(center::url, center::withFigures);
         claims.renewAtStart(instance);
         return center;

@@ -97,7 +97,20 @@ public class Centers {
 
     private static Center joining(String city, Claim claim, Instant now) {
         return new Center(
-                claim.member(), city, claim.where(), Instance.State.JOINING, 0, 0, now, false, 0, now, List.of(), 0, 0);
+                claim.member(),
+                city,
+                claim.where(),
+                "",
+                Instance.State.JOINING,
+                0,
+                0,
+                now,
+                false,
+                0,
+                now,
+                List.of(),
+                0,
+                0);
     }
 
     /**

@@ -19,6 +19,7 @@ public class LocalCenter {
     private final LocalInstance instance;
     private final int port;
     private final String ownUrl;
+    private final String pod;
     private final Instant startedAt;
     private final OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     private final RollingRate cpuSeconds = new RollingRate();
@@ -27,12 +28,13 @@ public class LocalCenter {
     private volatile String announcedUrl;
     private volatile Figures latest = new Figures(new CenterReport(Instant.EPOCH, 0, 0, 0, 0, 0), 0, List.of());
 
-    LocalCenter(LocalInstance instance, InstantSource clock, int port, String ownUrl, boolean isUrlPublic) {
+    LocalCenter(LocalInstance instance, InstantSource clock, int port, String ownUrl, boolean isUrlPublic, String pod) {
         this.instance = instance;
         this.startedAt =
                 clock.instant().minusMillis(ManagementFactory.getRuntimeMXBean().getUptime());
         this.port = port;
         this.ownUrl = ownUrl;
+        this.pod = pod;
         this.announcedUrl = isUrlPublic ? ownUrl : "";
     }
 
@@ -82,6 +84,7 @@ public class LocalCenter {
                 status.id(),
                 status.name(),
                 announcedUrl,
+                pod,
                 status.state(),
                 status.state() == Instance.State.DRAINED ? 0 : figures.report().heroes(), // the report may be older
                 figures.report().turnsPerSecond(),

@@ -32,6 +32,7 @@ class CentersTests extends SharedClusterTest {
         assertThat(cluster.centers()).allSatisfy(center -> {
             List<Center> all = center.centers().all();
             assertThat(all).extracting(Center::id).containsExactly(oldestFirst);
+            assertThat(all).extracting(Center::pod).containsOnly("");
             assertThat(all).filteredOn(Center::self).extracting(Center::city).containsExactly(center.city());
             assertThat(all).extracting(Center::startedAt).allMatch(Instant.ofEpochMilli(cluster.now())::isAfter);
         });
