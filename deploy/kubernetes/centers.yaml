@@ -1,5 +1,4 @@
-# A StatefulSet because it starts pods one by one: each center finds those before it, so no two form separate clusters. Volumes
-# and stable names are not needed.
+# A StatefulSet because it also scales one pod at a time, and its pods have short names. Volumes are not needed.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -22,8 +21,8 @@ spec:
       labels:
         app.kubernetes.io/name: dispatch
     spec:
-      # Graceful shutdown takes up to 30 s, after the preStop pause
-      terminationGracePeriodSeconds: 60
+      # 5 s for preStop, and 60 s for the graceful shutdown
+      terminationGracePeriodSeconds: 65
       # Centers use DNS, not the API server, so they need no service account token
       automountServiceAccountToken: false
       # Service links would set variables such as DISPATCH_PORT, which are settings of a center
@@ -43,6 +42,8 @@ spec:
         - name: center
           image: dispatch
           imagePullPolicy: IfNotPresent
+          # So that kubectl describe shows why a start was refused
+          terminationMessagePolicy: FallbackToLogsOnError
           ports:
             - name: http
               containerPort: 4900
@@ -58,6 +59,9 @@ spec:
             # With a key derived from the password. Centers that run without it must stop first: scale to 0
             - name: DISPATCH_CLUSTER_TLS
               value: "true"
+            # A stop by the page, the API or the actuator skips preStop. The readiness probe needs 6 s, and load balancers 5 s
+            - name: DISPATCH_SHUTDOWN_DELAY
+              value: 11s
             - name: DISPATCH_PASSWORD
               valueFrom:
                 secretKeyRef:
@@ -98,7 +102,8 @@ spec:
               memory: 1Gi
           startupProbe:
             periodSeconds: 1
-            failureThreshold: 120
+            # A start can wait 65 s for DNS
+            failureThreshold: 180
             httpGet: &live
               path: /livez
               port: http

@@ -1,4 +1,5 @@
-# Needs the image of the Dockerfile, and a secret that leads to your PostgreSQL:
+# Push the image of the Dockerfile to your registry, and put its name and tag into "image" below.
+# The pods need a secret that leads to your PostgreSQL:
 #   kubectl create secret generic site-watch-database --from-env-file=FILE
 # FILE sets SPRING_DATASOURCE_URL, SPRING_DATASOURCE_USERNAME and SPRING_DATASOURCE_PASSWORD.
 # A network policy must let these pods reach each other at port 5701.
@@ -21,8 +22,8 @@ spec:
     metadata:
       labels: *labels
     spec:
-      # For requests, then turns, the last save, and the move of the workers
-      terminationGracePeriodSeconds: 135
+      # 5 s for preStop, and 135 s for requests, then turns, the last save, and the move of the workers
+      terminationGracePeriodSeconds: 140
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
@@ -39,6 +40,8 @@ spec:
         - name: site-watch
           image: site-watch
           imagePullPolicy: IfNotPresent
+          # So that kubectl describe shows why a start was refused
+          terminationMessagePolicy: FallbackToLogsOnError
           ports:
             - name: http
               containerPort: 8080

@@ -43,6 +43,7 @@ public final class PodSpec {
                         "name",
                         "image",
                         "imagePullPolicy",
+                        "terminationMessagePolicy",
                         "ports",
                         "env",
                         "resources",
