@@ -13,7 +13,6 @@ updates:
           - "com.tngtech.archunit:*"
           - "org.seleniumhq.selenium:*"
           - "com.deque.html.axe-core:*"
-          - "io.kubernetes:*"
           - "org.junit*"
           - "org.assertj:*"
       build:
