@@ -52,6 +52,7 @@
         <axe.version>4.10.2</axe.version>
         <bucket4j.version>8.21.0</bucket4j.version>
         <checker-qual.version>4.4.0</checker-qual.version>
+        <client-java-api.version>24.0.0</client-java-api.version>
         <lincheck.version>3.7</lincheck.version>
         <springdoc.version>3.3.0</springdoc.version>
         <stompjs.version>7.2.1</stompjs.version>

@@ -13,6 +13,7 @@ updates:
           - "com.tngtech.archunit:*"
           - "org.seleniumhq.selenium:*"
           - "com.deque.html.axe-core:*"
+          - "io.kubernetes:*"
           - "org.junit*"
           - "org.assertj:*"
       build:

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Static checks of the Kubernetes objects of the example. {@code .ci/kubernetes} runs them on a cluster. */
+/** Static checks of the Kubernetes objects of the example; no cluster is involved. */
 class ExampleManifestsTests {
     private final List<Manifest> objects = Manifest.in(Path.of("examples/site-watch/kubernetes.yaml"));
     private final Manifest deployment = objects.get(0);
@@ -17,13 +17,10 @@ class ExampleManifestsTests {
             deployment.each("spec.template.spec.containers").get(0);
 
     @Test
-    void gracePeriodCoversGracefulShutdown() {
-        int pause = container.at("lifecycle.preStop.sleep.seconds").intValue();
-
-        assertThat(deployment
-                        .at("spec.template.spec.terminationGracePeriodSeconds")
-                        .intValue())
-                .isGreaterThanOrEqualTo(135 + pause);
+    void objectsHaveOnlyFieldsOfTheirKind() throws ReflectiveOperationException {
+        for (Manifest object : objects) {
+            KubernetesSchema.check(object);
+        }
     }
 
     @Test

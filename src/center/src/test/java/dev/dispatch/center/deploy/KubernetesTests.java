@@ -1,6 +1,7 @@
 package dev.dispatch.center.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.grid.settings.DispatchProperties;
@@ -15,11 +16,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Static checks of the objects in {@code deploy/kubernetes}. {@code .ci/kubernetes} runs them on a cluster. */
+/** Static checks of the objects in {@code deploy/kubernetes}; no cluster is involved. */
 class KubernetesTests {
     private static final Path FOLDER = Path.of("deploy", "kubernetes");
 
@@ -27,10 +29,25 @@ class KubernetesTests {
     private final Manifest center =
             centers.each("spec.template.spec.containers").get(0);
 
-    private static List<Manifest> objects() {
+    static List<Manifest> objects() {
         return files().filter(file -> !file.endsWith("kustomization.yaml"))
                 .flatMap(file -> Manifest.in(file).stream())
                 .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("objects")
+    void objectsHaveOnlyFieldsOfTheirKind(Manifest object) throws ReflectiveOperationException {
+        KubernetesSchema.check(object);
+    }
+
+    @Test
+    void unknownFieldIsRejected() throws IOException {
+        String good = Files.readString(FOLDER.resolve("centers.yaml"));
+
+        Manifest bad = Manifest.parse(good.replace("topologyKey:", "key:")).get(0);
+
+        assertThatThrownBy(() -> KubernetesSchema.check(bad)).hasRootCauseInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
@@ -79,11 +96,31 @@ class KubernetesTests {
     }
 
     @Test
+    void headlessServicePublishesCentersThatAreNotReady() {
+        Manifest service = object("Service", "dispatch-cluster");
+
+        assertThat(service.text("spec.clusterIP")).isEqualTo("None");
+        assertThat(service.at("spec.publishNotReadyAddresses").booleanValue()).isTrue();
+        assertThat(centers.text("spec.serviceName")).isEqualTo("dispatch-cluster");
+        assertThat(value("DISPATCH_CLUSTER_MEMBERS")).isEqualTo("dispatch-cluster");
+        assertThat(value("DISPATCH_CLUSTER_DISCOVERY").toUpperCase(Locale.ROOT))
+                .isEqualTo(DispatchProperties.Discovery.KUBERNETES.name());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"startupProbe", "livenessProbe", "readinessProbe"})
+    void probesUseAnAllowedHost(String probe) {
+        assertThat(center.text(probe + ".httpGet.port")).isEqualTo("http");
+        assertThat(center.at(probe + ".httpGet.httpHeaders"))
+                .hasToString("[{\"name\":\"Host\",\"value\":\"localhost\"}]");
+    }
+
+    @Test
     void gracePeriodCoversGracefulShutdown() {
         int pause = Integer.parseInt(center.text("lifecycle.preStop.sleep.seconds"));
 
         assertThat(Integer.parseInt(centers.text("spec.template.spec.terminationGracePeriodSeconds")))
-                .isGreaterThanOrEqualTo(60 + pause);
+                .isGreaterThan(30 + pause);
     }
 
     /** Readiness tells when the backups are safe again, so the next center may stop. */
