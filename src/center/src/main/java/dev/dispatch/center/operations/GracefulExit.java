@@ -2,6 +2,7 @@ package dev.dispatch.center.operations;
 
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.grid.cluster.InstanceEvent;
+import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.member.ProcessShutdown;
 import dev.dispatch.grid.settings.StartRefusedException;
 import java.time.Duration;
@@ -26,11 +27,13 @@ class GracefulExit {
     private static final Logger log = LoggerFactory.getLogger(GracefulExit.class);
 
     private final ApplicationContext context;
+    private final Instances instances;
     private final Duration delay;
     private final AtomicBoolean isRequested = new AtomicBoolean();
 
-    GracefulExit(ApplicationContext context, CenterProperties settings) {
+    GracefulExit(ApplicationContext context, Instances instances, CenterProperties settings) {
         this.context = context;
+        this.instances = instances;
         this.delay = settings.shutdownDelay();
     }
 
@@ -42,10 +45,21 @@ class GracefulExit {
         }
         AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
         if (!delay.isZero()) {
-            log.info("This center is no longer ready, and shuts down in {} s", delay.toSeconds());
+            log.info("This center is no longer ready, and shuts down in {} s", delay.toMillis() / 1e3);
+            reserveShutdown();
         }
         CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
                 .execute(() -> exit(0));
+    }
+
+    /** This center stays active during the delay. Without a reservation, others would count on it to take their heroes. */
+    private void reserveShutdown() {
+        var unused = CompletableFuture.runAsync(() ->
+                        instances.control().reserveShutdown(instances.self().id()))
+                .exceptionally(failure -> {
+                    log.debug("Could not reserve the shutdown; this center stops anyway", failure);
+                    return null;
+                });
     }
 
     @EventListener

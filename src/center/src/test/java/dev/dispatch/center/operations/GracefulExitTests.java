@@ -1,8 +1,16 @@
 package dev.dispatch.center.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.RETURNS_MOCKS;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.timeout;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
 
 import dev.dispatch.center.settings.CenterProperties;
+import dev.dispatch.grid.cluster.InstanceControl;
+import dev.dispatch.grid.cluster.Instances;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +23,10 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
 class GracefulExitTests {
+    private final InstanceControl control = mock();
+    private final Instances instances = mock(RETURNS_MOCKS);
     private final ApplicationContextRunner center = new ApplicationContextRunner()
+            .withBean(Instances.class, () -> instances)
             .withUserConfiguration(
                     RecordedExit.class, ShutdownEndpointExtension.class, ApplicationAvailabilityBean.class)
             .withPropertyValues(
@@ -24,6 +35,7 @@ class GracefulExitTests {
 
     @Test
     void requestIsAnsweredAndEndsReadinessBeforeTheDelay() {
+        when(instances.control()).thenReturn(control);
         center.withPropertyValues("dispatch.shutdown-delay=45s").run(context -> {
             AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
 
@@ -32,6 +44,7 @@ class GracefulExitTests {
             assertThat(context.getBean(ApplicationAvailabilityBean.class).getReadinessState())
                     .isEqualTo(ReadinessState.REFUSING_TRAFFIC);
             assertThat(context.getBean(RecordedExit.class).status).isNotDone();
+            verify(control, timeout(30_000)).reserveShutdown(any());
         });
     }
 
@@ -58,8 +71,8 @@ class GracefulExitTests {
     static class RecordedExit extends GracefulExit {
         final CompletableFuture<Integer> status = new CompletableFuture<>();
 
-        RecordedExit(ApplicationContext context, CenterProperties settings) {
-            super(context, settings);
+        RecordedExit(ApplicationContext context, Instances instances, CenterProperties settings) {
+            super(context, instances, settings);
         }
 
         @Override

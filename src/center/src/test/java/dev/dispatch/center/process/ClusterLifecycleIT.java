@@ -155,6 +155,7 @@ class ClusterLifecycleIT {
             CenterApi.awaitBackups(ALL);
 
             assertThat(CAPITOL.send("POST", "/actuator/shutdown").statusCode()).isEqualTo(200);
+            first.awaitOutput("Capitol is shutting down on request");
             first.awaitOutput("Capitol has ended (exit status 0)");
             startAll();
             CenterApi.awaitBackups(ALL);
