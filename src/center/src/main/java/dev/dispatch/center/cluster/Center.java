@@ -13,7 +13,6 @@ import java.util.UUID;
  * @param id the id of the cluster member; it changes when the center restarts or merges back into the cluster
  * @param city unique among live centers
  * @param url the URL of its console; empty while unknown
- * @param pod the host name of its pod; empty without the discovery {@code kubernetes}, and while unknown
  * @param heroes the superheroes at home there, about one second old
  * @param turnsPerSecond averaged over the last few seconds
  * @param startedAt when its process started; for a joining center, the present time
@@ -23,13 +22,13 @@ import java.util.UUID;
  * @param takeovers the latest takeovers by this center, oldest first
  * @param lossAt when the center last saw a partition lose all its copies, in epoch milliseconds; 0 if never
  * @param maxHeap the maximum size of its heap in bytes; 0 if unknown
+ * @param pod the host name of its pod; empty without the discovery {@code kubernetes}, and while unknown
  */
 @JsonIgnoreProperties({"reportedAt", "takeovers", "lossAt", "maxHeap"}) // only the centers use them
 public record Center(
         UUID id,
         String city,
         String url,
-        String pod,
         State state,
         long heroes,
         double turnsPerSecond,
@@ -39,7 +38,8 @@ public record Center(
         Instant reportedAt,
         List<Takeover> takeovers,
         long lossAt,
-        long maxHeap)
+        long maxHeap,
+        String pod)
         implements Instance {
     /** Accepts a state that only newer centers know. */
     public Center {
@@ -57,7 +57,6 @@ public record Center(
                 id,
                 city,
                 url,
-                pod,
                 known,
                 heroes,
                 turnsPerSecond,
@@ -67,6 +66,7 @@ public record Center(
                 reportedAt,
                 takeovers,
                 lossAt,
-                maxHeap);
+                maxHeap,
+                pod);
     }
 }

@@ -100,7 +100,6 @@ public class Centers {
                 claim.member(),
                 city,
                 claim.where(),
-                "",
                 Instance.State.JOINING,
                 0,
                 0,
@@ -110,7 +109,8 @@ public class Centers {
                 now,
                 List.of(),
                 0,
-                0);
+                0,
+                "");
     }
 
     /**

@@ -84,7 +84,6 @@ public class LocalCenter {
                 status.id(),
                 status.name(),
                 announcedUrl,
-                pod,
                 status.state(),
                 status.state() == Instance.State.DRAINED ? 0 : figures.report().heroes(), // the report may be older
                 figures.report().turnsPerSecond(),
@@ -94,6 +93,7 @@ public class LocalCenter {
                 status.reportedAt(),
                 figures.takeovers(),
                 instance.lossAt(),
-                status.maxHeap());
+                status.maxHeap(),
+                pod);
     }
 }

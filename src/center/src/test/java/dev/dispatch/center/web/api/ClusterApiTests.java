@@ -21,7 +21,10 @@ record ClusterApiTests(Visitor program) {
 
         assertThat(centers).hasSize(1);
         JsonNode center = centers.path(0);
-        assertThat(center.propertyNames()).contains("id", "city", "url", "state", "heroes", "startedAt", "self");
+        // bin/cluster needs this order, also that of a released version
+        assertThat(center.propertyNames())
+                .startsWith("id", "city", "url", "state", "heroes")
+                .contains("startedAt", "self");
         assertThat(center.path("city").asString()).isEqualTo("Gotham");
         assertThat(center.path("url").asString()).isEqualTo(program.origin());
         assertThat(center.path("state").asString()).isEqualTo("ACTIVE");

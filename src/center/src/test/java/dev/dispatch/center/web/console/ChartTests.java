@@ -96,7 +96,6 @@ class ChartTests {
                 new UUID(0, 1),
                 "Gotham",
                 "",
-                "",
                 Instance.State.ACTIVE,
                 0,
                 8,
@@ -106,7 +105,8 @@ class ChartTests {
                 at,
                 List.of(takeover),
                 0,
-                0);
+                0,
+                "");
         Timeline timeline = new Timeline(1_000, samples, Map.of());
 
         List<Chart> charts =
