@@ -1,4 +1,4 @@
-# A StatefulSet because it also scales one pod at a time, and its pods have short names. Volumes are not needed.
+# A StatefulSet because it starts and stops one pod at a time, and its pods have short names. Volumes are not needed.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -89,7 +89,7 @@ public class MemberAddresses extends TcpIpConfig {
     }
 
     /**
-     * Runs the search of a start, and repeats it while it finds no member in a stale answer of DNS. Otherwise pods that
+     * Searches for members, and repeats that while none answers and DNS does not list this pod. Otherwise pods that
      * start together would each form a cluster. After a timeout the start goes on, because some services list only
      * ready pods.
      *

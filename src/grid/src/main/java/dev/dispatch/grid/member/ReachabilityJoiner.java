@@ -87,7 +87,7 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
         }
     }
 
-    /** Returns whether a member has answered. A caller does not count, because it tells nothing about the other voters. */
+    /** Returns whether a member has answered. A member that has connected by itself does not count, because DNS may hide others. */
     private boolean search() {
         silent.clear();
         Map<Address, HandshakeProbe.Answer> answers = Probes.inParallel(getPossibleAddresses(), probe::ask);
