@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.patrol.TestCluster;
 import dev.dispatch.grid.member.HostName;
+import dev.dispatch.testing.Slow;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Slow
 class PodNameTests {
     @RegisterExtension
     final TestCluster cluster = new TestCluster("dispatch.cluster.discovery=kubernetes");
