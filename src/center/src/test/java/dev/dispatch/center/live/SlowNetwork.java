@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class SlowNetwork implements AutoCloseable {
     private final ServerSocket listener;
+    private final CompletableFuture<Void> accepting;
     private final int target;
     private final Duration latency;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
@@ -37,7 +39,7 @@ public final class SlowNetwork implements AutoCloseable {
         this.listener = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
         this.target = target;
         this.latency = latency;
-        readers.execute(this::accept);
+        this.accepting = CompletableFuture.runAsync(this::accept, readers);
     }
 
     int port() {
@@ -87,6 +89,8 @@ public final class SlowNetwork implements AutoCloseable {
     /** Ends all connections, and accepts no more. */
     public void cut() throws IOException {
         listener.close();
+        // Until its thread wakes up, a closed listener keeps its port, and can still accept a connection
+        accepting.join();
         for (Socket socket : sockets) {
             socket.close();
         }
