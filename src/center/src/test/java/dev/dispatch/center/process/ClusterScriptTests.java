@@ -182,6 +182,21 @@ class ClusterScriptTests {
     }
 
     @Test
+    void runTaskSucceedsOnlyWhenTheCentersAreReady() throws IOException {
+        loading.add("Capitol");
+        for (String city : CITIES) {
+            startCenterTask(city);
+        }
+        assertThat(startTask("Await Dispatch Centers", Map.of()).onExit().join().exitValue())
+                .isOne();
+
+        loading.clear();
+
+        assertThat(startTask("Await Dispatch Centers", Map.of()).onExit().join().exitValue())
+                .isZero();
+    }
+
+    @Test
     void rerunNamesTheCentersOfAnOlderBuild() throws IOException {
         String line = "dispatch: an older build still runs in Metropolis; run ";
         String lineOfTask = line + "the task \"Restart Dispatch Cluster\"";
