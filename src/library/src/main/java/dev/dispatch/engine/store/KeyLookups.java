@@ -46,6 +46,9 @@ final class KeyLookups implements StoredKeys {
     private final LookupThread thread;
     private final Set<Lookup> waiting = ConcurrentHashMap.newKeySet();
 
+    /** Whether the lookup thread waits for a connection from the pool of the application. */
+    private volatile boolean isBorrowing;
+
     KeyLookups(Database database, Supplier<@Nullable String> outage) {
         this.database = database;
         this.outage = outage;
@@ -54,11 +57,15 @@ final class KeyLookups implements StoredKeys {
 
     @Override
     public boolean contains(String kind, String name, String key, long now) {
+        if (outage.get() != null) {
+            throw thread.away();
+        }
         Lookup lookup = new Lookup(KeyTable.Id.of(kind, name, key));
         waiting.add(lookup);
         try {
-            // A sender may hold the connection that this lookup waits for
-            return thread.call(() -> expiryOf(lookup), () -> outage.get() != null) > now;
+            // A sender may hold the connection that this lookup waits for. Any other stall may end soon, and is worth
+            // the wait: without an answer, a send returns before its worker exists
+            return thread.call(() -> expiryOf(lookup), () -> isBorrowing && outage.get() != null) > now;
         } finally {
             waiting.remove(lookup);
         }
@@ -90,12 +97,20 @@ final class KeyLookups implements StoredKeys {
 
     private Map<KeyTable.Id, Long> query(List<KeyTable.Id> keys) {
         try {
-            return KeyTable.findExpiries(database, keys);
+            return queryOnce(keys);
         } catch (StoreException e) {
             log.debug("A lookup of keys failed, perhaps on a stale connection; retrying once", e);
             database.reconnectAfter(e);
-            return KeyTable.findExpiries(database, keys);
+            return queryOnce(keys);
         }
+    }
+
+    private Map<KeyTable.Id, Long> queryOnce(List<KeyTable.Id> keys) {
+        isBorrowing = database.borrowsConnections();
+        return database.query(jdbc -> {
+            isBorrowing = false;
+            return KeyTable.findExpiries(database, jdbc, keys);
+        });
     }
 
     void close() {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * The rows of {@code dispatch_keys}. A row is found by a digest of the name and the key. So keys compare exactly in each database, and
@@ -60,27 +61,25 @@ final class KeyTable {
                         row.receipt(),
                         Id.of(row.roster().kind(), message.name(), Objects.requireNonNull(message.key())));
             }
-            Map<Id, Long> expiries = findExpiries(database, List.copyOf(ids.values()));
+            Map<Id, Long> expiries = database.query(jdbc -> findExpiries(database, jdbc, List.copyOf(ids.values())));
             ids.values().removeIf(id -> expiries.getOrDefault(id, now) <= now);
             return ids.keySet();
         };
     }
 
     /** When these keys expire, if they are stored. There must be at least one. */
-    static Map<Id, Long> findExpiries(Database database, List<Id> keys) {
+    static Map<Id, Long> findExpiries(Database database, JdbcTemplate jdbc, List<Id> keys) {
         String select = "SELECT digest, kind, expires_at FROM dispatch_keys WHERE digest IN (?"
                 + ",?".repeat(keys.size() - 1) + ")";
-        return database.query(jdbc -> {
-            Map<Id, Long> expiries = new HashMap<>();
-            database.dialect()
-                    .committedOnly(jdbc)
-                    .query(
-                            select,
-                            row -> {
-                                expiries.put(new Id(row.getString(1), row.getString(2)), row.getLong(3));
-                            },
-                            keys.stream().map(Id::digest).toArray());
-            return expiries;
-        });
+        Map<Id, Long> expiries = new HashMap<>();
+        database.dialect()
+                .committedOnly(jdbc)
+                .query(
+                        select,
+                        row -> {
+                            expiries.put(new Id(row.getString(1), row.getString(2)), row.getLong(3));
+                        },
+                        keys.stream().map(Id::digest).toArray());
+        return expiries;
     }
 }

@@ -43,9 +43,8 @@ final class LookupThread {
         return call(query, () -> false);
     }
 
-    /** Like {@link #call(Callable)}, but also gives up as soon as the store counts as away. */
+    /** Like {@link #call(Callable)}, but stops waiting as soon as {@code isAway} is true. */
     <T> T call(Callable<T> query, BooleanSupplier isAway) {
-        requireNotAway(isAway);
         Future<T> answer;
         try {
             answer = executor.submit(query);
@@ -69,16 +68,16 @@ final class LookupThread {
             try {
                 return answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
-                requireNotAway(isAway);
+                if (isAway.getAsBoolean()) {
+                    throw away();
+                }
             }
         }
         throw new StoreException("%s did not answer within %s s".formatted(place, TIMEOUT.toSeconds()), false);
     }
 
-    private void requireNotAway(BooleanSupplier isAway) {
-        if (isAway.getAsBoolean()) {
-            throw new StoreException(place + " is away", false);
-        }
+    StoreException away() {
+        return new StoreException(place + " is away", false);
     }
 
     void close() {

@@ -89,7 +89,7 @@ class KeyLookupsTests {
     }
 
     @Test
-    void waitingLookupEndsWhenAnOutageBegins() {
+    void waitForABorrowedConnectionEndsWhenAnOutageBegins() {
         var lookup = CompletableFuture.supplyAsync(() -> contains(7), task -> new Thread(task).start());
         await().until(() -> connections.get() == 1);
 

@@ -168,8 +168,10 @@ class QueryPlanTests {
     void removalsAndKeysReadNoOtherRows() {
         Runnable handle = () -> {
             TestMail.commit(table, MAILS, TestMail.removals(TestMail.waiting("Ada", 0, 2)));
-            assertThat(KeyTable.findExpiries(table.database(), List.of(KeyTable.Id.of("mails", "Ada", "absent"))))
-                    .isEmpty();
+            List<KeyTable.Id> absent = List.of(KeyTable.Id.of("mails", "Ada", "absent"));
+            Map<KeyTable.Id, Long> expiries =
+                    table.database().query(jdbc -> KeyTable.findExpiries(table.database(), jdbc, absent));
+            assertThat(expiries).isEmpty();
         };
         sql.execute("VACUUM ANALYZE dispatch_messages, dispatch_keys");
         IntStream.range(0, WARM_UP).forEach(run -> handle.run());
