@@ -450,6 +450,7 @@ public final class TurnLoop<S> {
     void takeTurns() {
         events.execute(() -> {
             phase = phase.takeTurns();
+            links.forEach(RosterLink::flush); // after a pause, turns that have failed wait for a move that never comes
             links.forEach(RosterLink::resync);
         });
     }

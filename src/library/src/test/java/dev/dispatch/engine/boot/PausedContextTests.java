@@ -7,12 +7,15 @@ import static org.awaitility.Awaitility.await;
 import static org.springframework.boot.test.context.SpringBootTest.WebEnvironment.NONE;
 
 import dev.dispatch.engine.boot.CounterApplication.Add;
+import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.Status;
+import java.net.SocketTimeoutException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -33,8 +36,12 @@ class PausedContextTests {
     static class Ticker {
         final AtomicInteger runs = new AtomicInteger();
 
+        /** Stands for a read from a socket, which ignores interrupts. */
+        volatile CompletableFuture<Boolean> read = CompletableFuture.completedFuture(true);
+
         @Recurring(every = "100ms")
         void tick() {
+            read.join();
             runs.incrementAndGet();
         }
     }
@@ -107,6 +114,22 @@ class PausedContextTests {
 
         assertThat(countersOf(context).find("Eve")).isEmpty();
         awaitRuns(context);
+    }
+
+    @Test
+    @Nightly // the pause waits for the job
+    void jobThatFailsDuringAPauseRunsWhenATestReturns() {
+        Ticker ticker = switchTo(InMemory.class).getBean(Ticker.class);
+        CompletableFuture<Boolean> read = new CompletableFuture<>();
+        ticker.read = read;
+        await().until(() -> read.getNumberOfDependents() == 1);
+
+        ApplicationContext other = switchTo(Stored.class);
+        ticker.read = CompletableFuture.completedFuture(true);
+        read.completeExceptionally(new SocketTimeoutException());
+        awaitRuns(other);
+
+        awaitRuns(switchTo(InMemory.class));
     }
 
     @Test

@@ -574,6 +574,24 @@ class TurnLoopTests {
     }
 
     @Test
+    void turnThatFailsDuringAPauseIsRepeatedWhenTurnsBeginAgain() {
+        WorkerRoster roster = rosterOf(1);
+        worker = (state, turn) -> {
+            throw new IllegalStateException("Read timed out");
+        };
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+        loop.beginStop();
+        loop.resume(); // failures are excused until takeTurns
+        run(loop, 500);
+
+        worker = (state, turn) -> state;
+        loop.takeTurns();
+        run(loop, 500);
+
+        assertThat(roster.living()).singleElement().returns(1, WorkerSnapshot::turns);
+    }
+
+    @Test
     void retryAfterCountsDuringAHandover() {
         WorkerRoster roster = rosterOf(1);
         worker = (state, turn) -> {
