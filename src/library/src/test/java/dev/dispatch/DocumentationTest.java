@@ -2,6 +2,7 @@ package dev.dispatch;
 
 import static dev.dispatch.testing.SettingTables.documentedSettings;
 import static dev.dispatch.testing.SettingTables.settings;
+import static dev.dispatch.testing.SettingTables.settingsWithoutARecord;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -172,14 +173,9 @@ class DocumentationTest {
     void referenceHasTheSettingsAndDefaultsOfTheLibrary() {
         Map<String, String> settings = new HashMap<>(settings("dispatch", DispatchProperties.class));
         settings.putAll(settings("dispatch.workers.<kind>", WorkerSettings.class));
-        // An application reads these itself
-        settings.putAll(
-                Map.of("dispatch.cluster.name", "", "dispatch.web.enabled", "true", "dispatch.web.path", "/dispatch"));
-        settings.putAll(
-                Map.of("dispatch.enabled", "true", "dispatch.web.role", "DISPATCH", "dispatch.web.local", "false"));
-        settings.put("dispatch.web.trace-url", "");
-        settings.put("dispatch.recurring-kind", "recurring");
-        settings.put("dispatch.caller-only", "false");
+        settings.putAll(settingsWithoutARecord());
+        // The default depends on the application
+        settings.put("dispatch.cluster.name", "");
         // The former names have a table of their own
         settings.put("dispatch.instance-name", settings.remove("dispatch.city"));
         settings.put("dispatch.cluster.minimum-instances", settings.remove("dispatch.cluster.minimum-centers"));
