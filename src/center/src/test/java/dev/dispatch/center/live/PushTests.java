@@ -12,6 +12,7 @@ import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Slow;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -52,13 +53,14 @@ class PushTests {
     void newSubscriptionGetsTheWholeSectionWithoutTokens() throws InterruptedException {
         registry.enlist(new WorkerName("<img src=x onerror=alert(1)></template>"));
 
-        assertThat(client.subscribe("/topic/centers").next())
+        assertThat(client.subscribe("/topic/centers").nextUpdate())
                 .startsWith("<turbo-stream action=\"replace\" method=\"morph\" target=\"centers\"><template><section")
                 .endsWith("</template></turbo-stream>")
                 .contains("data-topic=\"/topic/centers\"", "Gotham", "this center", "Shut down")
                 .doesNotContain("_csrf");
-        assertThat(client.subscribe("/topic/events").next()).contains("id=\"events\"", "data-topic=\"/topic/events\"");
-        assertThat(client.subscribe("/topic/heroes").next())
+        assertThat(client.subscribe("/topic/events").nextUpdate())
+                .contains("id=\"events\"", "data-topic=\"/topic/events\"");
+        assertThat(client.subscribe("/topic/heroes").nextUpdate())
                 .contains("data-topic=\"/topic/heroes\"", "Terminate", "&lt;img src=x")
                 .doesNotContain("_csrf", "<img")
                 .containsOnlyOnce("</template>");
@@ -73,21 +75,21 @@ class PushTests {
         Pushes heroes = client.subscribe("/topic/heroes?search=row%20%26");
         Pushes hero = client.subscribe("/topic/hero?name=Row%20%26%20One");
         Pushes centers = client.subscribe("/topic/centers");
-        assertThat(heroes.next()).contains("<thead");
-        assertThat(hero.next()).contains("<dt>Turns</dt><dd>0</dd>");
-        assertThat(centers.next()).contains("id=\"centers-title\"");
+        assertThat(heroes.nextUpdate()).contains("<thead");
+        assertThat(hero.nextUpdate()).contains("<dt>Turns</dt><dd>0</dd>");
+        assertThat(centers.nextUpdate()).contains("id=\"centers-title\"");
 
         // The hero's first turn changes the card, but not the total
-        assertThat(centers.next())
+        assertThat(centers.nextUpdate())
                 .startsWith("<turbo-stream action=\"replace\" method=\"morph\" target=\"center-")
                 .endsWith("</li></template></turbo-stream>")
                 .contains("Shut down")
                 .doesNotContain("id=\"centers-title\"");
-        assertThat(heroes.next())
+        assertThat(heroes.nextUpdate())
                 .startsWith("<turbo-stream action=\"replace\" method=\"morph\" target=\"/heroes/Row%20%26%20One\">")
                 .endsWith("</tr></template></turbo-stream>")
                 .doesNotContain("<thead", "caption");
-        assertThat(hero.next()).contains("<dt>Turns</dt><dd>1</dd>");
+        assertThat(hero.nextUpdate()).contains("<dt>Turns</dt><dd>1</dd>");
 
         workers.terminate("Row & One");
         await().until(() -> hero.received().stream().anyMatch(push -> push.contains("Terminated at")));
@@ -98,8 +100,9 @@ class PushTests {
         registry.enlist(7);
 
         // The first push, which does not wait for the next report of the center
-        assertThat(client.subscribe("/topic/centers").next()).contains("<strong>7</strong>", ">7 superheroes in all<");
-        assertThat(client.subscribe("/topic/heroes").next()).contains(">All superheroes</caption>");
+        assertThat(client.subscribe("/topic/centers").nextUpdate())
+                .contains("<strong>7</strong>", ">7 superheroes in all<");
+        assertThat(client.subscribe("/topic/heroes").nextUpdate()).contains(">All superheroes</caption>");
     }
 
     @Test
@@ -108,12 +111,16 @@ class PushTests {
             registry.enlist(new WorkerName("Part " + i));
         }
         Pushes parts = client.subscribe("/topic/heroes?search=part");
-        String screen = replaced(section(parts.next()), parts.next());
+        AtomicReference<String> screen =
+                new AtomicReference<>(replaced(section(parts.nextUpdate()), parts.nextUpdate()));
 
-        String whole = section(other.subscribe("/topic/heroes?search=part").next());
-        while (!screen.equals(whole)) {
-            screen = replaced(screen, parts.next());
-        }
+        String whole = section(other.subscribe("/topic/heroes?search=part").nextUpdate());
+        await().untilAsserted(() -> {
+            if (!whole.equals(screen.get())) {
+                screen.set(replaced(screen.get(), parts.nextUpdate()));
+            }
+            assertThat(screen).hasValue(whole);
+        });
     }
 
     @Test
@@ -140,23 +147,23 @@ class PushTests {
     @Test
     void viewersOfOneSectionShareAPushIfItHasChanged() throws InterruptedException {
         Pushes still = client.subscribe("/topic/heroes?search=still");
-        assertThat(still.next()).contains("No matching superheroes");
-        assertThat(other.subscribe("/topic/heroes?search=still").next()).contains("No matching superheroes");
+        assertThat(still.nextUpdate()).contains("No matching superheroes");
+        assertThat(other.subscribe("/topic/heroes?search=still").nextUpdate()).contains("No matching superheroes");
         Pushes one = client.subscribe("/topic/heroes?search=shared&page=0");
         Pushes two = other.subscribe("/topic/heroes?sort=name,asc&search=shared");
-        one.next();
-        two.next();
+        one.nextUpdate();
+        two.nextUpdate();
         double before = pushes();
 
         registry.enlist(new WorkerName("shared"));
-        assertThat(one.next()).contains("/heroes/shared").isEqualTo(two.next());
+        assertThat(one.nextUpdate()).contains("/heroes/shared").isEqualTo(two.nextUpdate());
         assertThat(pushes()).isEqualTo(before + 1);
 
         // for more than one refresh
         registry.enlist(new WorkerName("shared, too"));
-        one.next();
+        one.nextUpdate();
         registry.enlist(new WorkerName("shared again"));
-        one.next();
+        one.nextUpdate();
         assertThat(still.received()).isEmpty();
     }
 

@@ -108,6 +108,13 @@ class TestStompClient extends StompSessionHandlerAdapter implements AutoCloseabl
             return received.poll(30, TimeUnit.SECONDS);
         }
 
+        /** Like {@link #next}, but skips the notice that a section is late, which a busy machine can cause. */
+        @Nullable
+        String nextUpdate() throws InterruptedException {
+            String push = next();
+            return push != null && push.startsWith("<turbo-stream action=\"prepend\"") ? next() : push;
+        }
+
         @Override
         public Type getPayloadType(StompHeaders headers) {
             return byte[].class;
