@@ -58,6 +58,10 @@
         <stompjs.version>7.2.1</stompjs.version>
         <turbo.version>8.0.21</turbo.version>
 
+        <!-- Pinned, because two minor versions cannot share a cluster. Spring Boot applies it to hazelcast and hazelcast-spring.
+             bench/pom.xml repeats it; see "Take a new Hazelcast" in CONTRIBUTING.md -->
+        <hazelcast.version>5.7.0</hazelcast.version>
+
         <!-- Newer than the one that Spring Boot manages -->
         <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
 

@@ -27,6 +27,9 @@ updates:
     ignore:
       # Later releases do not run on JDK 17
       - dependency-name: com.google.errorprone:*
+      # Users would need a full stop; see "Take a new Hazelcast" in CONTRIBUTING.md
+      - dependency-name: com.hazelcast:*
+        update-types: ["version-update:semver-major", "version-update:semver-minor"]
   - package-ecosystem: docker
     directory: /
     schedule: { interval: weekly }
