@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.RingbufferConfig;
-import com.hazelcast.internal.serialization.impl.compact.SchemaWriter;
 import com.hazelcast.test.Accessors;
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.patrol.TestCluster;
 import dev.dispatch.grid.member.CompactType;
+import dev.dispatch.testing.MemberSerialization;
 import dev.dispatch.testing.Slow;
 import java.util.List;
 import java.util.Set;
@@ -40,20 +40,16 @@ class ClusterDataTests {
                 .hasSizeGreaterThan(3)
                 .extracting(RingbufferConfig::getBackupCount)
                 .containsOnly(2);
-        assertThat(config.getUserContext().values())
-                .filteredOn(CompactType.class::isInstance)
+        assertThat(MemberSerialization.types(config).values())
                 .hasSizeGreaterThan(20)
-                .allSatisfy(type -> assertThat(centers)
-                        .as(((CompactType<?>) type).typeName())
-                        .allMatch(center -> knowsSchema(center, (CompactType<?>) type)));
+                .allSatisfy(
+                        type -> assertThat(centers).as(type.typeName()).allMatch(center -> knowsSchema(center, type)));
     }
 
-    private static <T> boolean knowsSchema(TestCenter center, CompactType<T> type) {
-        SchemaWriter fields = new SchemaWriter(type.typeName());
-        type.write(fields, type.specimen());
+    private static boolean knowsSchema(TestCenter center, CompactType<?> type) {
         return Accessors.getNode(center.hazelcast())
                         .getSchemaService()
-                        .get(fields.build().getSchemaId())
+                        .get(MemberSerialization.schema(type).getSchemaId())
                 != null;
     }
 }

@@ -3,12 +3,12 @@ package dev.dispatch.center.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import com.hazelcast.config.Config;
+import com.hazelcast.config.JavaSerializationFilterConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.internal.serialization.InternalSerializationService;
-import com.hazelcast.internal.serialization.impl.DefaultSerializationServiceBuilder;
 import com.hazelcast.internal.serialization.impl.HeapData;
-import com.hazelcast.internal.serialization.impl.compact.CompactTestUtil;
 import com.hazelcast.nio.serialization.genericrecord.GenericRecordBuilder;
 import com.hazelcast.spi.impl.SerializationServiceSupport;
 import dev.dispatch.center.cluster.Takeover;
@@ -18,16 +18,21 @@ import dev.dispatch.center.patrol.TestCluster;
 import dev.dispatch.center.registry.HeroCommand.Beat;
 import dev.dispatch.center.registry.HeroCommand.TakeTurns;
 import dev.dispatch.center.replay.HeroRoster;
+import dev.dispatch.center.replay.UnsavedChanges;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.member.CompactType;
 import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterSnapshot;
 import dev.dispatch.grid.roster.Tombstone;
 import dev.dispatch.grid.roster.WorkerLookupResult;
+import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.testing.MemberSerialization;
 import dev.dispatch.testing.Slow;
 import java.lang.reflect.Array;
 import java.lang.reflect.ParameterizedType;
@@ -99,15 +104,18 @@ class GoldenFileTests extends SharedClusterTest {
     @Test
     void objectsOfThisVersionAreRead() {
         assertRead(written(gotham.hazelcast()));
+        var ofMember = ((SerializationServiceSupport) gotham.hazelcast()).getSerializationService();
         assertThat(Stream.of(
                         new HeroCommand.TakeTurns(
                                 new Placement(new UUID(1, 2), "Gotham", Instant.EPOCH),
                                 null,
                                 new TurnRules(Duration.ofSeconds(4), 0.25, 0.5, 40, 39),
                                 true),
-                        WorkerLookupResult.UNKNOWN))
-                .as("with nulls")
-                .allSatisfy(message -> assertThat(serialization.<Object>toObject(serialization.toData(message)))
+                        WorkerLookupResult.UNKNOWN,
+                        WorkerSelection.matching("a"),
+                        new UnsavedChanges(1, 2, 3, false, false, List.of())))
+                .as("with nulls, and without filter or receipts")
+                .allSatisfy(message -> assertThat(ofMember.<Object>toObject(ofMember.toData(message)))
                         .isEqualTo(message));
     }
 
@@ -132,11 +140,7 @@ class GoldenFileTests extends SharedClusterTest {
 
     /** All fields of an object, without its class. */
     private static String json(Data data) {
-        return new DefaultSerializationServiceBuilder()
-                .setSchemaService(CompactTestUtil.createInMemorySchemaService())
-                .build()
-                .toObject(data)
-                .toString();
+        return MemberSerialization.service(new Config()).toObject(data).toString();
     }
 
     @Test
@@ -184,18 +188,21 @@ class GoldenFileTests extends SharedClusterTest {
                         line -> new HeapData(Base64.getDecoder().decode(line[1]))));
     }
 
+    /**
+     * The types of a center, and two classes by reflection. A sample has these classes because it fills each field, but
+     * no center has ever sent a filter or a receipt.
+     */
     private static InternalSerializationService serialization(HazelcastInstance member) {
-        return (InternalSerializationService) ((SerializationServiceSupport) member).getSerializationService();
+        Config config = new Config();
+        CompactType.register(config, List.copyOf(types(member).values()));
+        var onlyInSamples = new JavaSerializationFilterConfig();
+        onlyInSamples.getWhitelist().addClasses(WorkerQuery.Filter.class.getName(), OutboxReceipt.class.getName());
+        config.getSerializationConfig().getCompactSerializationConfig().setZeroConfigFilter(onlyInSamples);
+        return MemberSerialization.service(config);
     }
 
     private static Map<String, CompactType<?>> types(HazelcastInstance member) {
-        Map<String, CompactType<?>> types = new TreeMap<>();
-        member.getConfig().getUserContext().forEach((name, value) -> {
-            if (value instanceof CompactType<?> type) {
-                types.put(name, type);
-            }
-        });
-        return types;
+        return MemberSerialization.types(member.getConfig());
     }
 
     /** An object of a type with a certain value in each field. */
@@ -243,9 +250,10 @@ class GoldenFileTests extends SharedClusterTest {
 
     private static Map<String, Data> written(HazelcastInstance member) {
         Map<String, Data> written = new TreeMap<>();
+        InternalSerializationService service = serialization(member);
         for (CompactType<?> type : types(member).values()) {
             // copied, because only the bytes of the file have the schema
-            Data data = serialization(member).toDataWithSchema(sample(type));
+            Data data = service.toDataWithSchema(sample(type));
             written.put(type.typeName(), new HeapData(data.toByteArray()));
         }
         return written;

@@ -15,7 +15,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * A serializer for one type, in Hazelcast's Compact format.
+ * A serializer for one type, in Hazelcast's Compact format. A member sends and builds only the Compact types that are
+ * {@linkplain #register registered}.
  *
  * @param typeName part of the protocol between members: it must not change when the class moves
  * @param specimen any instance; see {@link #replicateSchemas}

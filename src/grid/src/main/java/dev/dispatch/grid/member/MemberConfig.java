@@ -1,6 +1,7 @@
 package dev.dispatch.grid.member;
 
 import com.hazelcast.cluster.Member;
+import com.hazelcast.config.ClassFilter;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.ExecutorConfig;
 import com.hazelcast.config.JavaSerializationFilterConfig;
@@ -112,6 +113,8 @@ public final class MemberConfig {
         config.getCRDTReplicationConfig()
                 .setReplicationPeriodMillis((int) Duration.ofHours(1).toMillis());
         config.getSerializationConfig().setJavaSerializationFilterConfig(exceptionsOnly());
+        // Otherwise Hazelcast builds almost any class that a sender names, by reflection
+        config.getSerializationConfig().getCompactSerializationConfig().setZeroConfigFilter(noClasses());
         MemberNetwork.configure(config, properties, directory);
         if (directory != null) {
             PortCheck.configure(config);
@@ -187,6 +190,11 @@ public final class MemberConfig {
                         "java.util.concurrent.RejectedExecutionException",
                         "java.util.concurrent.TimeoutException");
         return filter;
+    }
+
+    private static JavaSerializationFilterConfig noClasses() {
+        // Hazelcast ignores an empty allow-list unless the defaults are disabled
+        return new JavaSerializationFilterConfig().setDefaultsDisabled(true).setWhitelist(new ClassFilter());
     }
 
     /** Whether two members can work in one cluster. */
