@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -18,6 +19,8 @@ final class ElementPairs {
 
     /** The name {@code id}, as the naming strategies spell it. */
     private static final List<String> ID = List.of("id", "Id", "ID");
+
+    private static final Pattern PLACEHOLDER = Pattern.compile("(own|wrapped):([-0]*|-\\d{1,3})");
 
     private final JsonNode left;
     private final JsonNode right;
@@ -54,6 +57,11 @@ final class ElementPairs {
             }
         }
         return null;
+    }
+
+    /** Whether a result of {@link #idOf} can mean "no id yet": it is empty, 0, the nil UUID or a small negative number. */
+    static boolean isPlaceholder(String id) {
+        return PLACEHOLDER.matcher(id).matches();
     }
 
     /** Looks through a wrapper, such as one that names the subtype. */

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import tools.jackson.databind.annotation.JsonDeserialize;
@@ -365,10 +367,87 @@ class UnknownFieldsTests {
     }
 
     @Test
-    void textsThatDisagreeRecognizeNothing() {
+    void firstOfTwoTextsThatDisagreeIsTheKey() {
         record Duty(String day, String place) {}
         assertThat(turn(Duty[].class, "[{'day':'Mon','place':'a','x':1},{'day':'Tue','place':'b','x':2}]", any ->
                         new Duty[] {new Duty("Mon", "b")}))
+                .contains("'x':1");
+    }
+
+    @Test
+    void statusesThatDisagreeRecognizeNothing() {
+        record Parcel(String status, String paymentStatus) {}
+        assertThat(turn(
+                        Parcel[].class,
+                        "[{'status':'a','paymentStatus':'c','x':1},{'status':'b','paymentStatus':'d','x':2}]",
+                        any -> new Parcel[] {new Parcel("a", "d")}))
+                .doesNotContain("'x'");
+    }
+
+    record Score(String code, int score) {}
+
+    @Test
+    void textWithAnyNameIsAKey() {
+        assertThat(turn(Score[].class, "[{'code':'a','score':10,'x':1},{'code':'b','score':9,'x':2}]", any ->
+                        new Score[] {new Score("b", 12), new Score("a", 11)}))
+                .contains("12,'x':2", "11,'x':1");
+    }
+
+    @Test
+    void textIsNoKeyIfTheOtherValuesStayBehind() {
+        assertThat(turn(Score[].class, "[{'code':'a','score':2,'x':1},{'code':'b','score':0,'x':2}]", any ->
+                        new Score[] {new Score("c", 0), new Score("a", 0)}))
+                .containsSubsequence("'c'", "'x':1", "'a'", "'x':2");
+    }
+
+    @Test
+    void statusIsKnownByItsValuesOrByItsName() {
+        assertThat(turn(Score[].class, "[{'code':'ACTIVE','score':1,'x':1},{'code':'WAITING','score':2,'x':2}]", any ->
+                        new Score[] {new Score("DONE", 3), new Score("ACTIVE", 4)}))
+                .contains("3,'x':1", "4,'x':2");
+        assertThat(turn(Step[].class, "[{'status':'b','reminders':1,'x':1},{'status':'a','reminders':2,'x':2}]", any ->
+                        new Step[] {new Step("c", 3), new Step("b", 4)}))
+                .contains("3,'x':1", "4,'x':2");
+    }
+
+    @Test
+    void textThatKeepsTheMostValuesIsTheKey() {
+        record Ticket(String assignee, String code, int hours, int teamId) {}
+        assertThat(turn(
+                        Ticket[].class,
+                        "[{'assignee':'ada','code':'a','hours':1,'teamId':7,'x':1},{'assignee':'bob','code':'b','hours':2,'teamId':8,'x':2}]",
+                        any -> new Ticket[] {new Ticket("ada", "b", 2, 9)}))
+                .contains("'x':2");
+        assertThat(turn(
+                        Ticket[].class,
+                        "[{'code':'a','hours':1,'teamId':7,'x':1},{'code':'b','hours':2,'teamId':8,'x':2}]",
+                        any -> new Ticket[] {new Ticket("ada", "b", 2, 7)}))
+                .contains("'x':2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"null", "0", "-1", "''", "'00000000-0000-0000-0000-000000000000'"})
+    void elementKeepsItsFieldsWhenItGetsItsIdLate(String placeholder) {
+        record Charge(Object id, String status, int cents) {}
+        assertThat(turn(Charge[].class, "[{'id':%s,'status':'NEW','cents':5,'x':1}]".formatted(placeholder), any ->
+                        new Charge[] {new Charge(7, "SENT", 5)}))
+                .contains("'x':1");
+
+        record Line(Object id, String code, int count) {}
+        assertThat(turn(
+                        Line[].class,
+                        "[{'id':%1$s,'code':'a','count':1,'x':1},{'id':%1$s,'code':'b','count':2,'x':2}]"
+                                .formatted(placeholder),
+                        any -> new Line[] {new Line(7, "b", 3), new Line(8, "a", 4)}))
+                .contains("3,'x':2", "4,'x':1");
+    }
+
+    @Test
+    void zeroCanBeARealId() {
+        String stored = "[{'id':0,'tries':0,'x':1}]";
+        assertThat(turn(Task[].class, stored, any -> new Task[] {new Task(1, 0), new Task(0, 1)}))
+                .isEqualTo("[{'id':1,'tries':0},{'id':0,'tries':1,'x':1}]");
+        assertThat(turn(Task[].class, stored, any -> new Task[] {new Task(1, 5)}))
                 .doesNotContain("'x'");
     }
 
