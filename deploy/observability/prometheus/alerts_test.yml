@@ -329,6 +329,26 @@ tests:
       - alertname: RecurringJobGaveUp
         eval_time: 75m
 
+  - name: handlers end turns before and after the first scrape
+    interval: 1m
+    input_series:
+      - series: dispatch_workers_handled_give_ups_total{job="shop", kind="mails"}
+        values: 1x70 2x70
+      - series: dispatch_workers_handled_give_ups_total{job="shop", kind="exports"}
+        values: 0x140
+    alert_rule_test:
+      - alertname: GiveUpsHandled
+        eval_time: 3m
+        exp_alerts: &handled
+          - exp_labels: {job: shop, kind: mails}
+            exp_annotations:
+              summary: Turns of mails have used up their attempts within the last hour, and their handler has ended them
+      - alertname: GiveUpsHandled
+        eval_time: 65m
+      - alertname: GiveUpsHandled
+        eval_time: 75m
+        exp_alerts: *handled
+
   - name: a store has three short outages
     interval: 5s
     input_series:

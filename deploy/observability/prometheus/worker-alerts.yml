@@ -45,6 +45,14 @@ groups:
         annotations:
           summary: "A recurring job of {{ $labels.job }} has used up its attempts, and waits for its next time"
 
+      - alert: GiveUpsHandled
+        # The second line covers new instances, as in RecurringJobGaveUp
+        expr: |
+          sum by (job, kind) (increase(dispatch_workers_handled_give_ups_total[1h])) > 0
+          or sum by (job, kind) (dispatch_workers_handled_give_ups_total unless last_over_time(dispatch_workers_handled_give_ups_total[1d] offset 1h)) > 0
+        annotations:
+          summary: "Turns of {{ $labels.kind }} have used up their attempts within the last hour, and their handler has ended them"
+
       - alert: MessagesFailing
         # Without gave_up, which includes the messages that a worker rejects on purpose
         expr: |

@@ -1,5 +1,6 @@
 package dev.dispatch.worker;
 
+import dev.dispatch.engine.model.WorkerEntry.Failure;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -22,5 +23,15 @@ public record Status<S>(
     /** The name of the instance that owns the worker: {@code dispatch.instance-name}, or else its host and port, such as {@code shop-7d9f:5701}. */
     public String instance() {
         return center;
+    }
+
+    /**
+     * Whether Dispatch itself has paused the worker, because its turn has failed {@code max-attempts} times, or has crashed
+     * three instances. An update clears this together with {@code lastFailure}, although the worker stays paused.
+     */
+    public boolean gaveUp() {
+        return paused
+                && lastFailure != null
+                && (lastFailure.startsWith(Failure.GAVE_UP) || lastFailure.startsWith(Failure.CRASHED));
     }
 }

@@ -1,5 +1,6 @@
 package dev.dispatch.worker;
 
+import dev.dispatch.engine.call.KeyChecker;
 import dev.dispatch.engine.call.KindWorkers;
 import dev.dispatch.engine.call.testkit.ManualClock;
 import dev.dispatch.engine.call.testkit.ManualRoster;
@@ -49,7 +50,7 @@ public final class TestWorkers<S> extends KindWorkers<S> {
 
     /** Also for {@link AutoConfigureTestWorkers}, by reflection. */
     private TestWorkers(ManualRoster<S> roster) {
-        super(roster.kind(), roster, roster, roster.clock()::now);
+        super(roster.kind(), roster, roster, KeyChecker.WITHOUT_STORE, roster, roster.clock()::now);
         this.roster = roster;
     }
 
@@ -61,6 +62,12 @@ public final class TestWorkers<S> extends KindWorkers<S> {
     public OnCommit<S> afterTurn(Turn turn) {
         roster.clock().requireOwnTurn();
         return super.afterTurn(turn);
+    }
+
+    /** Sets {@code max-attempts} for the turns and messages of this kind, and returns this object. */
+    public TestWorkers<S> maxAttempts(int attempts) {
+        roster.setMaxAttempts(attempts);
+        return this;
     }
 
     /** The dead letters of this kind, the oldest first. */

@@ -5,7 +5,7 @@ package dev.dispatch.worker;
  *
  * <ul>
  *   <li>The turn has failed {@code max-attempts} times. The worker is paused now, or waits for its next time if it is
- *       a {@link Recurring} job.
+ *       a {@link Recurring} job. A kind with a {@link GiveUpHandler} has this event only if the handler fails.
  *   <li>An instance has crashed or run out of memory during the turn, three times in a row. The worker is paused now,
  *       even if it is a job.
  * </ul>

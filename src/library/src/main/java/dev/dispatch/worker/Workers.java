@@ -121,6 +121,21 @@ public interface Workers<S> {
      */
     Optional<Status<S>> find(String name);
 
+    /**
+     * Returns how the latest worker of a name has ended. It is empty while that worker lives, so call {@link #find} first.
+     *
+     * <p>An empty result does not prove that the worker never existed. The store keeps an ended worker for
+     * {@code keep-ended}, and up to a million of each kind. Without a store, only about 3,000 with small states are kept.
+     * The result can include an end that is not saved yet, which a crash of all instances would undo.
+     *
+     * @throws WorkersUnavailableException if only the store could tell, and does not answer
+     * @throws UnreadableStateException if the last state does not fit the type
+     */
+    default Optional<Ended<S>> findEnded(String name) {
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not implement findEnded(); TestWorkers does");
+    }
+
     /** All workers, in no order. Workers that change meanwhile are returned in an earlier or in their later state. Skips and logs workers whose state does not fit the type. */
     Stream<Status<S>> stream();
 

@@ -166,6 +166,7 @@ final class SimulatedInstance {
                 rosters,
                 new ReplyWaiter(rosters, client, acknowledgments, clock, () -> new SimulatedAnswer<>(this)),
                 this::checkKey,
+                (name, since) -> Optional.empty(),
                 clock);
     }
 

@@ -12,6 +12,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -21,6 +23,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 public class Database {
     /** If the database rejects more rows than this before it accepts any, it has failed as a whole. */
     public static final int MAX_REJECTED = 1_000;
+
+    private static final Logger log = LoggerFactory.getLogger(Database.class);
 
     /** The file or URL, for messages. */
     public final String place;
@@ -230,6 +234,17 @@ public class Database {
     public void reconnectAfter(StoreException failure) {
         if (failure.getCause() instanceof SQLException && dataSource instanceof ConnectionPool own) {
             own.evict();
+        }
+    }
+
+    /** Runs a lookup, and retries it once on a new connection, because an idle connection can go stale. */
+    public <T> T retryOnce(Supplier<T> lookup) {
+        try {
+            return lookup.get();
+        } catch (StoreException e) {
+            log.debug("A lookup failed, perhaps on a stale connection; retrying once", e);
+            reconnectAfter(e);
+            return lookup.get();
         }
     }
 

@@ -66,7 +66,7 @@ public class KindClient<S> implements OutboxRelay.Kind {
     @SuppressWarnings("this-escape") // KindWorkers only stores the reference
     public KindClient(WorkerKind<S> kind, InstantSource clock) {
         this.kind = kind;
-        this.workers = new KindWorkers<>(kind, rosters, rosters, this::checkKey, clock);
+        this.workers = new KindWorkers<>(kind, rosters, rosters, this::checkKey, this::findStoredEnd, clock);
     }
 
     /** Accepts calls from now on. */
@@ -131,6 +131,17 @@ public class KindClient<S> implements OutboxRelay.Kind {
                 .orElse(Map.of());
     }
 
+    /** See {@link WorkerReader#lastEnd}. */
+    public Optional<WorkerSnapshot> lastEnd(String name) {
+        return workers.reader.lastEnd(name);
+    }
+
+    private Optional<WorkerSnapshot> findStoredEnd(String name, long since) {
+        return Objects.requireNonNull(context)
+                .store()
+                .flatMap(store -> store.reader().findEnded(kind.name(), rosters.key(name), name, since));
+    }
+
     /** See {@link KeyChecker#check}. */
     public KeyCheck checkKey(Message message, long keptSince) {
         WorkerStore store = Objects.requireNonNull(context).store().orElse(null);
@@ -147,9 +158,7 @@ public class KindClient<S> implements OutboxRelay.Kind {
                     "Cannot check the idempotency key for '%s' (%s): %s".formatted(name, kind.name(), e.getMessage()),
                     e);
         }
-        Optional<WorkerSnapshot> ended = message.caller() == null
-                ? Optional.empty()
-                : store.reader().findEnded(kind.name(), rosters.key(name), name, keptSince);
+        Optional<WorkerSnapshot> ended = message.caller() == null ? Optional.empty() : findStoredEnd(name, keptSince);
         return new KeyCheck(
                 KeyCheck.Result.STORED,
                 ended.map(last -> WorkerEntry.of(last).state()).orElse(null),

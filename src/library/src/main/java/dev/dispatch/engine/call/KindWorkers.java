@@ -7,6 +7,7 @@ import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.worker.Ended;
 import dev.dispatch.worker.OnCommit;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
@@ -30,10 +31,10 @@ import java.util.stream.Stream;
 public class KindWorkers<S> implements Workers<S> {
 
     private final RollbackWarnings rollbacks;
-    private final WorkerReader<S> reader;
 
     final RosterAccess rosters;
     final InstantSource clock;
+    final WorkerReader<S> reader;
     final WorkerEncoder<S> encoder;
     final WorkerEnlister<S> enlister;
     final StateUpdater<S> updater;
@@ -43,18 +44,18 @@ public class KindWorkers<S> implements Workers<S> {
     /** Set when the engine starts, which finds the connection pools. */
     final AtomicReference<CallerLimit> callers = new AtomicReference<>(CallerLimit.NONE);
 
-    /** Creates workers without a store. */
-    public KindWorkers(WorkerKind<S> kind, RosterAccess rosters, ReplySource replies, InstantSource clock) {
-        this(kind, rosters, replies, KeyChecker.WITHOUT_STORE, clock);
-    }
-
     @SuppressWarnings("this-escape") // KindOnCommit only stores the reference
     public KindWorkers(
-            WorkerKind<S> kind, RosterAccess rosters, ReplySource replies, KeyChecker keys, InstantSource clock) {
+            WorkerKind<S> kind,
+            RosterAccess rosters,
+            ReplySource replies,
+            KeyChecker keys,
+            StoredEnds ends,
+            InstantSource clock) {
         this.rosters = rosters;
         this.clock = clock;
         this.rollbacks = new RollbackWarnings(kind.name());
-        this.reader = new WorkerReader<>(kind, rosters);
+        this.reader = new WorkerReader<>(kind, rosters, ends, clock);
         this.encoder = new WorkerEncoder<>(kind);
         this.enlister = new WorkerEnlister<>(encoder, rosters, clock);
         this.updater = new StateUpdater<>(encoder, reader, enlister, rosters, callers::get, clock);
@@ -97,6 +98,11 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public Optional<Status<S>> find(String name) {
         return reader.find(name);
+    }
+
+    @Override
+    public Optional<Ended<S>> findEnded(String name) {
+        return reader.findEnded(name);
     }
 
     @Override

@@ -1,18 +1,23 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.Tombstone;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.Ended;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,10 +33,14 @@ final class WorkerReader<S> {
 
     private final WorkerKind<S> kind;
     private final RosterAccess rosters;
+    private final StoredEnds store;
+    private final InstantSource clock;
 
-    WorkerReader(WorkerKind<S> kind, RosterAccess rosters) {
+    WorkerReader(WorkerKind<S> kind, RosterAccess rosters, StoredEnds store, InstantSource clock) {
         this.kind = kind;
         this.rosters = rosters;
+        this.store = store;
+        this.clock = clock;
     }
 
     Optional<Status<S>> find(String name) {
@@ -42,6 +51,32 @@ final class WorkerReader<S> {
     @Nullable
     WorkerSnapshot snapshot(String name) {
         return rosters.lookUp(WorkerName.withSpaces(name)).worker();
+    }
+
+    Optional<Ended<S>> findEnded(String name) {
+        return snapshot(name) != null
+                ? Optional.empty()
+                : lastEnd(WorkerName.withSpaces(name)).map(this::ended);
+    }
+
+    /** Finds the end of a worker that is absent. Asks the roster first, because ends move from there to the store. */
+    Optional<WorkerSnapshot> lastEnd(String name) {
+        long since = clock.millis() - kind.settings().keepEnded().toMillis();
+        return rosters.query(Set.of(rosters.key(name)), new WorkerCommand.FindRecentlyEnded(name)).values().stream()
+                .flatMap(slice -> slice.workers().stream())
+                .filter(ended -> ended.name().equals(name) && ended.endedAt() >= since)
+                .reduce((earlier, later) -> later)
+                .or(() -> store.findEnded(name, since));
+    }
+
+    private Ended<S> ended(WorkerSnapshot worker) {
+        WorkerEntry.Failure failure = WorkerEntry.of(worker).failure();
+        return new Ended<>(
+                worker.name(),
+                kind.read(worker).state(),
+                Instant.ofEpochMilli(worker.endedAt()),
+                worker.cause() != Tombstone.Cause.FALLEN,
+                failure == null ? null : failure.message());
     }
 
     Stream<Status<S>> stream() {

@@ -14,21 +14,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the finished and terminated workers of a kind. The store has them for as long as {@code keep-ended} says. The
+ * Lists the finished and terminated workers of a kind. The store has them for as long as {@code keep-ended} says. The
  * rosters have only the latest ones, including those that are not saved yet.
  */
 record EndedWorkers(KindClient<?> client, Optional<WorkerStore> store) {
     private static final Comparator<WorkerSnapshot> LATEST_FIRST =
             Comparator.comparingLong(WorkerSnapshot::endedAt).reversed().thenComparing(WorkerSnapshot::name);
-
-    Optional<WorkerSnapshot> find(String name) {
-        int key = client.rosters().key(name);
-        return inRosters(Set.of(key), name)
-                .filter(ended -> ended.name().equals(name))
-                .findFirst()
-                .or(() -> store.flatMap(
-                        opened -> opened.reader().findEnded(client.kind().name(), key, name, since())));
-    }
 
     /** The latest first. */
     Roster.Slice page(PageRequest page) {
@@ -38,7 +29,7 @@ record EndedWorkers(KindClient<?> client, Optional<WorkerStore> store) {
                     .listEnded(client.kind().name(), page.search(), since(), page.page(), page.size());
         }
         Set<String> names = new HashSet<>(); // as in a store, only the latest worker of each
-        List<WorkerSnapshot> all = inRosters(client.rosters().keys(), page.search())
+        List<WorkerSnapshot> all = inRosters(page.search())
                 .filter(ended -> names.add(ended.name()))
                 .toList();
         return new Roster.Slice(
@@ -50,9 +41,13 @@ record EndedWorkers(KindClient<?> client, Optional<WorkerStore> store) {
                         .toList());
     }
 
-    private Stream<WorkerSnapshot> inRosters(Set<Integer> keys, String search) {
+    private Stream<WorkerSnapshot> inRosters(String search) {
         long since = since();
-        return client.rosters().query(keys, new WorkerCommand.FindRecentlyEnded(search)).values().stream()
+        return client
+                .rosters()
+                .query(client.rosters().keys(), new WorkerCommand.FindRecentlyEnded(search))
+                .values()
+                .stream()
                 .flatMap(slice -> slice.workers().stream())
                 .filter(ended -> ended.endedAt() >= since)
                 .sorted(LATEST_FIRST);

@@ -68,7 +68,7 @@ record WorkersController(
         String given = Objects.requireNonNull(parameters.get("name"));
         String name = WorkerName.withSpaces(given);
         WorkerSnapshot worker = Optional.ofNullable(kind.rosters().lookUp(name).worker())
-                .or(() -> ended.equals("true") ? new EndedWorkers(kind, store.get()).find(name) : Optional.empty())
+                .or(() -> ended.equals("true") ? kind.lastEnd(name) : Optional.empty())
                 .orElseThrow(() -> KindLookup.noWorker(given));
         WorkerResource summary = worker.isAlive()
                 ? resources(kind, List.of(kind.rosters().locate(worker))).get(0)

@@ -45,7 +45,7 @@ final class CrashSuspicion {
     }
 
     static String reasonOfPause(int crashes) {
-        return "Paused, as an instance ended or ran out of memory during this turn, " + crashes + " times in a row";
+        return Failure.CRASHED + crashes + " times in a row";
     }
 
     static boolean hasPaused(WorkerEntry entry) {

@@ -103,10 +103,18 @@ public record WorkerEntry(
      */
     public record Failure(int attempts, long dueAt, long since, long at, String message, long cause) {
         /** Begins the message of a turn that has used up its attempts. It is stored, and tells such a pause from others. */
-        static final String GAVE_UP = "Gave up after ";
+        public static final String GAVE_UP = "Gave up after ";
+
+        /** Begins the message of a turn that has crashed too many instances. It is stored, like {@link #GAVE_UP}. */
+        public static final String CRASHED = "Paused, as an instance ended or ran out of memory during this turn, ";
 
         public Failure {
             cause = cause != 0 ? cause : FailureGroup.cause(0, message, "");
+        }
+
+        /** The message of a turn whose last attempt has failed for this reason. */
+        public static String gaveUpAfter(int attempts, String reason) {
+            return GAVE_UP + attempts + (attempts == 1 ? " attempt: " : " attempts: ") + reason;
         }
 
         /** Counts the running attempt of a worker as one more failure of its turn. */
@@ -258,7 +266,12 @@ public record WorkerEntry(
 
     /** Whether the worker is paused because its turn has used up its attempts. */
     public boolean hasGivenUp() {
-        return paused && failure != null && isFailing() && failure.message().startsWith(Failure.GAVE_UP);
+        return paused && hasUsedUpAttempts();
+    }
+
+    /** Whether the present turn has no attempts left. Unless the worker is paused, its handler runs next. */
+    public boolean hasUsedUpAttempts() {
+        return failure != null && isFailing() && failure.message().startsWith(Failure.GAVE_UP);
     }
 
     /** Whether the running attempt handles a message. */

@@ -246,8 +246,7 @@ final class WorkerLifecycle {
     }
 
     private static Failure lastFailure(WorkerEntry entry, TurnResult result, long now) {
-        int attempts = entry.failedAttempts() + 1;
-        String reason = Failure.GAVE_UP + attempts + (attempts == 1 ? " attempt: " : " attempts: ") + result.failure();
+        String reason = Failure.gaveUpAfter(entry.failedAttempts() + 1, result.failure());
         return Failure.ofRunningAttempt(entry, reason, result.cause(), now);
     }
 

@@ -12,8 +12,10 @@ import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +90,7 @@ public final class WorkerRoster extends Roster {
     private final ExchangeHandler exchanges;
     private final CallHandler calls;
     private final RosterClock clock;
+    private Consumer<WorkerSnapshot> endListener = ended -> {};
 
     /** Creates an empty roster without a store. */
     public WorkerRoster() {
@@ -265,6 +268,7 @@ public final class WorkerRoster extends Roster {
     @Override
     protected void recordEnd(WorkerSnapshot ended) {
         changes.ended(ended);
+        endListener.accept(ended);
     }
 
     // Statistics
@@ -287,12 +291,23 @@ public final class WorkerRoster extends Roster {
         return statistics.overview(mailOperations().count(), now);
     }
 
-    /** The workers that ended last and whose names contain the search text, the oldest first. */
+    /**
+     * The workers that ended last and whose names contain the search text, the oldest first. A worker of exactly that name
+     * is included until the store has its end, however many others have ended since.
+     */
     public List<WorkerSnapshot> recentlyEnded(String search) {
         Predicate<String> matches = WorkerSelection.matching(search).selectsName();
-        return statistics.recentlyEnded().stream()
+        WorkerSnapshot unsaved = changes.hasStore() && statistics.lastEnded(search) == null
+                ? saveLog().unsavedEnd(search)
+                : null;
+        return Stream.concat(Stream.ofNullable(unsaved), statistics.recentlyEnded().stream())
                 .filter(ended -> matches.test(ended.name()))
                 .toList();
+    }
+
+    /** Reports each worker that ends from now on. The test kit keeps these workers in place of a store. */
+    public void reportEndsTo(Consumer<WorkerSnapshot> listener) {
+        endListener = listener;
     }
 
     /** Estimates the heap for one replica of a worker. */

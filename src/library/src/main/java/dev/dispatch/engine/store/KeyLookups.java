@@ -2,7 +2,6 @@ package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.StoreException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Looks up idempotency keys for turns. The lookups that arrive during one query share the next query, so all turns need one connection. */
 final class KeyLookups implements StoredKeys {
@@ -23,8 +20,6 @@ final class KeyLookups implements StoredKeys {
 
     private static final int MAX_KEYS = 500;
     private static final long ABSENT = Long.MIN_VALUE;
-
-    private static final Logger log = LoggerFactory.getLogger(KeyLookups.class);
 
     /** Only the lookup thread touches the outcome. */
     private static final class Lookup {
@@ -87,8 +82,8 @@ final class KeyLookups implements StoredKeys {
     private void answer(List<Lookup> batch) {
         batch.forEach(waiting::remove);
         try {
-            Map<KeyTable.Id, Long> expiries =
-                    query(batch.stream().map(lookup -> lookup.key).toList());
+            List<KeyTable.Id> keys = batch.stream().map(lookup -> lookup.key).toList();
+            Map<KeyTable.Id, Long> expiries = database.retryOnce(() -> query(keys));
             batch.forEach(lookup -> lookup.expiresAt = expiries.getOrDefault(lookup.key, ABSENT));
         } catch (RuntimeException e) {
             batch.forEach(lookup -> lookup.failure = e);
@@ -96,16 +91,6 @@ final class KeyLookups implements StoredKeys {
     }
 
     private Map<KeyTable.Id, Long> query(List<KeyTable.Id> keys) {
-        try {
-            return queryOnce(keys);
-        } catch (StoreException e) {
-            log.debug("A lookup of keys failed, perhaps on a stale connection; retrying once", e);
-            database.reconnectAfter(e);
-            return queryOnce(keys);
-        }
-    }
-
-    private Map<KeyTable.Id, Long> queryOnce(List<KeyTable.Id> keys) {
         isBorrowing = database.borrowsConnections();
         return database.query(jdbc -> {
             isBorrowing = false;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /** Looks up what only the store knows: ended workers, the bodies of dead letters, and the backlog of the outbox. Thread-safe. */
 public final class StoreReader {
@@ -23,7 +24,14 @@ public final class StoreReader {
 
     private final LookupThread lookups;
 
-    StoreReader(Database database) {
+    // Applications look up single ends often. So these lookups keep a connection, and do not wait for the console's
+    // lists
+    private final Database pooled;
+    private final LookupThread endLookups;
+
+    StoreReader(Database database, Database pooled) {
+        this.pooled = pooled;
+        this.endLookups = new LookupThread("worker-store-ends-", pooled.place);
         this.database = database;
         this.queries = new WorkerQueries(database);
         this.lookups = new LookupThread("worker-store-lookup-", database.place);
@@ -35,9 +43,11 @@ public final class StoreReader {
      * @throws WorkersUnavailableException if the database fails, or does not answer within 10 s
      */
     public Optional<WorkerSnapshot> findEnded(String kind, int roster, String name, long since) {
+        Supplier<Optional<WorkerSnapshot>> query =
+                () -> new WorkerQueries(pooled).find(new RosterId(kind, roster), name);
         return matchesNoName(name)
                 ? Optional.empty()
-                : lookUp(() -> queries.find(new RosterId(kind, roster), name))
+                : lookUp(endLookups, () -> pooled.retryOnce(query))
                         .filter(worker -> !worker.isAlive() && worker.endedAt() >= since);
     }
 
@@ -51,17 +61,17 @@ public final class StoreReader {
     public Roster.Slice listEnded(String kind, String search, long since, int page, int size) {
         return matchesNoName(search)
                 ? new Roster.Slice(0, 0, List.of())
-                : lookUp(() -> queries.listEnded(kind, search, since, page, size));
+                : lookUp(lookups, () -> queries.listEnded(kind, search, since, page, size));
     }
 
     /** What waits in the outbox, for all kinds. Fails as {@link #findEnded} does. */
     public List<OutboxBacklog> outboxBacklog() {
-        return lookUp(new OutboxTable(database)::backlog);
+        return lookUp(lookups, new OutboxTable(database)::backlog);
     }
 
     /** The bodies of those messages that the store has. Fails as {@link #findEnded} does. */
     public Map<UUID, byte[]> findBodies(List<UUID> messages) {
-        return messages.isEmpty() ? Map.of() : lookUp(() -> MessageTable.findBodies(database, messages));
+        return messages.isEmpty() ? Map.of() : lookUp(lookups, () -> MessageTable.findBodies(database, messages));
     }
 
     /** Whether no valid name can contain this text. A database may refuse such a text as a parameter. */
@@ -69,9 +79,9 @@ public final class StoreReader {
         return text.codePointCount(0, text.length()) > WorkerName.MAX_LENGTH || text.contains("\0");
     }
 
-    private <T> T lookUp(Callable<T> query) {
+    private static <T> T lookUp(LookupThread thread, Callable<T> query) {
         try {
-            return lookups.call(query);
+            return thread.call(query);
         } catch (StoreException e) {
             throw new WorkersUnavailableException(String.valueOf(e.getMessage()), e);
         }
@@ -79,5 +89,6 @@ public final class StoreReader {
 
     void close() {
         lookups.close();
+        endLookups.close();
     }
 }

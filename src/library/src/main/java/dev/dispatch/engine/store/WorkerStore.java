@@ -78,7 +78,7 @@ public final class WorkerStore {
         this.status = status;
         this.failures = failures;
         this.instances = new InstanceTable(new WorkerSchema(connections.heartbeats(), settings.initializeSchema()));
-        this.reader = new StoreReader(connections.lookups());
+        this.reader = new StoreReader(connections.lookups(), connections.keys());
         this.keys = new KeyLookups(connections.keys(), status::outage);
     }
 

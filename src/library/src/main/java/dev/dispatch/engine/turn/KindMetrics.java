@@ -32,6 +32,7 @@ final class KindMetrics {
     private final LongConsumer failed;
     private final Runnable timeouts;
     private final Runnable skipped;
+    private final Runnable handledGiveUps;
 
     /** Empty unless the kind receives messages. */
     private final Map<TurnResult.Outcome, LongConsumer> messages = new EnumMap<>(TurnResult.Outcome.class);
@@ -64,6 +65,12 @@ final class KindMetrics {
                 .counter(
                         "dispatch.recurring.skipped",
                         "Runs of recurring jobs that have used up their attempts here",
+                        "kind",
+                        this.kind);
+        this.handledGiveUps = (kind.isRecurring() ? Meters.NONE : meters)
+                .counter(
+                        "dispatch.workers.handled.give.ups",
+                        "Turns that have used up their attempts, and that a GiveUpHandler has ended here",
                         "kind",
                         this.kind);
         if (kind.receives()) {
@@ -158,6 +165,9 @@ final class KindMetrics {
         }
         if (outcome == TurnResult.Outcome.SKIPPED) {
             skipped.run();
+        }
+        if (turn.handledFailure() != null) {
+            handledGiveUps.run();
         }
         maxLatenessSinceReport = Math.max(maxLatenessSinceReport, turn.lateness(now));
         if (turn.isTimedOut()) {

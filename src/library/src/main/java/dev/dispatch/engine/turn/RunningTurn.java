@@ -332,6 +332,12 @@ final class RunningTurn<S> implements Turn {
         return !isIntended || control.isAborted();
     }
 
+    /** The failure that a {@code GiveUpHandler} has handled in this attempt; null if none has run, or if it has thrown. */
+    @Nullable
+    String handledFailure() {
+        return failedWith == null ? task.handledFailure() : null;
+    }
+
     boolean isMessage() {
         return entry.isReceiving();
     }

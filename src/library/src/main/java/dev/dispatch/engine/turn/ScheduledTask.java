@@ -6,13 +6,17 @@ import dev.dispatch.engine.model.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.schedule.At;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Workers;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An attempt of a worker's scheduled turn. */
+/**
+ * An attempt of a worker's scheduled turn. A {@link GiveUpHandler} runs as one more attempt after the last one. The stored
+ * failure marks that attempt, so the roster needs no rule for it, and a failover does not lose it.
+ */
 final class ScheduledTask<S> implements TurnTask<S> {
     private static final long UNKNOWN_JOB_MILLIS = 2_000;
 
@@ -27,6 +31,8 @@ final class ScheduledTask<S> implements TurnTask<S> {
     /** Null until the state is read. */
     private @Nullable S before;
 
+    private @Nullable String handledFailure;
+
     ScheduledTask(WorkerKind<S> kind, WorkerSnapshot worker) {
         this.kind = kind;
         this.worker = worker;
@@ -38,7 +44,8 @@ final class ScheduledTask<S> implements TurnTask<S> {
     @Override
     public String identity() {
         String edit = entry.edit() == 0 ? "" : "#" + entry.edit();
-        return kind.name() + "/" + worker.name() + "/" + worker.enlistedAt() + "/" + worker.turns() + edit;
+        return kind.name() + "/" + worker.name() + "/" + worker.enlistedAt() + "/" + worker.turns() + edit
+                + (dueHandler() == null ? "" : "/give-up");
     }
 
     @Override
@@ -81,7 +88,31 @@ final class ScheduledTask<S> implements TurnTask<S> {
     public S call(S state, RunningTurn<S> turn) throws Exception {
         before = state;
         roundUpDeadline(state);
-        return kind.worker().get().turn(state, turn);
+        GiveUpHandler<S> handler = dueHandler();
+        if (handler == null) {
+            return kind.worker().get().turn(state, turn);
+        }
+        handledFailure = Objects.requireNonNull(entry.failure()).message();
+        return handler.giveUp(state, handledFailure, turn);
+    }
+
+    /** Null unless this attempt calls the handler instead of the turn. */
+    private @Nullable GiveUpHandler<S> dueHandler() {
+        return entry.hasUsedUpAttempts() ? handler() : null;
+    }
+
+    private @Nullable GiveUpHandler<S> handler() {
+        try {
+            return kind.worker().get() instanceof GiveUpHandler<S> handler ? handler : null;
+        } catch (RuntimeException e) {
+            log.debug("The bean of {} is unavailable, so the attempt of {} fails", kind.name(), worker.name(), e);
+            return null;
+        }
+    }
+
+    @Override
+    public @Nullable String handledFailure() {
+        return handledFailure;
     }
 
     /** Corrects a stored deadline that was rounded down. {@link ScheduleReview} does the same, but only for workers that are not due yet. */
@@ -102,15 +133,28 @@ final class ScheduledTask<S> implements TurnTask<S> {
 
     @Override
     public Ending afterFailure(Failure failure, long now) {
+        if (handledFailure != null) {
+            return failure.isAborted()
+                    ? handlerRunsNext(handledFailure)
+                    : new Ending(Outcome.GAVE_UP, deadline, "giveUp() failed: " + failure.text());
+        }
         Timing timing = timingBefore();
         Integer maxAttempts = kind.settingsOf(worker.name()).maxAttempts();
         if (maxAttempts == null || failedAttempts() < maxAttempts - 1 || failure.isAborted()) {
             long retryAt = failure.retryAt() != null ? failure.retryAt() : retryAt(timing, now);
             return new Ending(Outcome.FAILED, entry, retryAt, failure.text());
         }
+        if (before != null && handler() != null) {
+            return handlerRunsNext(WorkerEntry.Failure.gaveUpAfter(failedAttempts() + 1, failure.text()));
+        }
         return kind.isRecurring() && timing != null
                 ? new Ending(Outcome.SKIPPED, timing.afterTurn(deadline, now), failure.text())
                 : new Ending(Outcome.GAVE_UP, deadline, failure.text());
+    }
+
+    /** Keeps the deadline of this attempt, so that the handler does not queue behind a backlog. */
+    private Ending handlerRunsNext(String failure) {
+        return new Ending(Outcome.FAILED, entry, attemptDueAt, failure);
     }
 
     /** The retry is due after the backoff, or at the next turn of the schedule if that comes first. */

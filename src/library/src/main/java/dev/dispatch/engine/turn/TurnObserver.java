@@ -28,6 +28,7 @@ public final class TurnObserver {
     private final TracePropagator traces;
     private final FailureLog failures;
     private final FailureLog messageFailures;
+    private final FailureLog giveUps;
     private final StackTraceCache stackTraces;
 
     /** The registry is looked up only in a turn, because its handlers may depend on the workers. */
@@ -39,6 +40,8 @@ public final class TurnObserver {
         this.failures = new FailureLog(kind, System::nanoTime);
         this.messageFailures = new FailureLog(
                 kind, "A message to", "More messages to " + kind + " fail or must wait", System::nanoTime);
+        this.giveUps =
+                new FailureLog(kind, "A turn of", "More turns of " + kind + " use up their attempts", System::nanoTime);
         this.stackTraces = new StackTraceCache(kind);
     }
 
@@ -113,6 +116,8 @@ public final class TurnObserver {
                 stackTraces.add(causes);
             }
             observation.error(causes.failure());
+        } else if (turn.handledFailure() != null) {
+            giveUps.log(turn.name(), "was ended by giveUp(): " + turn.handledFailure());
         } else if (turn.isTimedOut()) {
             log.log(
                     turn.name(),

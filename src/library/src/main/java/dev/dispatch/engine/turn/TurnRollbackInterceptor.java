@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
 import java.util.ArrayList;
@@ -46,6 +47,9 @@ public final class TurnRollbackInterceptor implements BeanPostProcessor {
         List<String> methods = new ArrayList<>(jobMethodsByBean.getOrDefault(name, List.of()));
         if (bean instanceof Worker<?>) {
             methods.addAll(List.of("turn", "receive"));
+        }
+        if (bean instanceof GiveUpHandler<?>) {
+            methods.add("giveUp");
         }
         Object layer = bean;
         while (!methods.isEmpty() && layer instanceof Advised proxy) {

@@ -65,6 +65,11 @@ sealed interface TurnTask<S> permits ScheduledTask, MessageTask {
         return null;
     }
 
+    /** The failure that {@link #call} has passed to a {@code GiveUpHandler}; null if it has called another method. */
+    default @Nullable String handledFailure() {
+        return null;
+    }
+
     /** Decides between a retry and giving up. */
     Ending afterFailure(Failure failure, long now);
 }

@@ -71,6 +71,10 @@ public record WorkerKind<S>(
         return new WorkerKind<>(name, worker, codec, settings, observer, received, jobs);
     }
 
+    public WorkerKind<S> withSettings(WorkerSettings changed) {
+        return new WorkerKind<>(name, worker, codec, changed, observer, messages, jobs);
+    }
+
     public WorkerKind<S> asRecurring(Map<String, WorkerSettings> knownJobs, long startedAt) {
         return new WorkerKind<>(
                 name, worker, codec, settings, observer, messages, new Jobs(Map.copyOf(knownJobs), startedAt));

@@ -77,6 +77,22 @@ public record WorkerSettings(
         keepKeys = capped(keepKeys);
     }
 
+    public WorkerSettings withMaxAttempts(int attempts) {
+        return new WorkerSettings(
+                limit,
+                rate,
+                timeout,
+                retryAfter,
+                maxRetryAfter,
+                maxState,
+                virtualThreads,
+                awaitStore,
+                keepEnded,
+                attempts,
+                maxMessages,
+                keepKeys);
+    }
+
     static Duration capped(Duration duration) {
         return duration.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : duration;
     }

@@ -44,7 +44,8 @@ class FollowUpDeliveryTests {
     private final ManualClock clock = new ManualClock(Instant.EPOCH);
     private final ManualRoster<Integer> target =
             ManualRoster.of(new Counter(), Integer.class, clock, JsonMapper.shared());
-    private final Workers<Integer> counters = new KindWorkers<>(target.kind(), target, target, clock::now);
+    private final Workers<Integer> counters =
+            new KindWorkers<>(target.kind(), target, target, KeyChecker.WITHOUT_STORE, target, clock::now);
     private final RosterAccess source = mock();
     private final FollowUpDelivery delivery = new FollowUpDelivery(
             kind -> new FollowUpDelivery.Kind(

@@ -187,6 +187,17 @@ class WorkerRosterTests {
     }
 
     @Test
+    void eachEndIsFoundByItsNameWhileTheStoreLacksIt() {
+        roster = WorkerRoster.stored(Mark.NONE, 7);
+        String[] names = IntStream.range(100, 600).mapToObj(n -> "w" + n).toArray(String[]::new);
+        enlist(names);
+
+        roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), now);
+
+        assertThat(names).allMatch(name -> roster.recentlyEnded(name).size() == 1);
+    }
+
+    @Test
     void historiesAndEndsOfALargeRosterAreBounded() {
         enlist(IntStream.range(0, 2_000).mapToObj(n -> "w" + n).toArray(String[]::new));
         for (int round = 0; round < 12; round++) {

@@ -216,7 +216,7 @@ class ApplicationPoolTests {
         WorkerTable table =
                 TestDatabase.table(new ApplicationDatabase(new TransactionAwareDataSourceProxy(database) {}));
         table.open();
-        StoreReader reader = new StoreReader(table.database());
+        StoreReader reader = new StoreReader(table.database(), table.database());
         save(table);
 
         new TransactionTemplate(new DataSourceTransactionManager(database)).executeWithoutResult(transaction -> {

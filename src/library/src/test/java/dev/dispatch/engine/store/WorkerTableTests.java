@@ -387,7 +387,7 @@ class WorkerTableTests {
     }
 
     private StoreReader reader() {
-        return new StoreReader(table.database());
+        return new StoreReader(table.database(), table.database());
     }
 
     @Test

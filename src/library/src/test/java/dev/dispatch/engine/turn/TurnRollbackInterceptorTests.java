@@ -3,6 +3,7 @@ package dev.dispatch.engine.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.worker.AutoConfigureTestWorkers;
+import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.TestWorkers;
 import dev.dispatch.worker.Turn;
@@ -91,13 +92,28 @@ class TurnRollbackInterceptorTests {
 
     record Cart(List<String> items) {}
 
-    static class Carts implements Worker<Cart> {
+    static class Carts implements GiveUpHandler<Cart> {
+        private final Set<String> refunded = new HashSet<>();
         private int tries;
+
+        @Override
+        @Retryable(delay = 0)
+        public Cart giveUp(Cart cart, String failure, Turn turn) {
+            cart.items().add("Refund");
+            if (refunded.add(turn.name())) {
+                turn.finish();
+                throw new IllegalStateException("Deadlock");
+            }
+            return cart;
+        }
 
         @Override
         @Retryable(delay = 0)
         @Transactional
         public Cart turn(Cart cart, Turn turn) {
+            if (turn.name().equals("Declined")) {
+                throw new IllegalStateException("The card was declined");
+            }
             tries++;
             cart.items().add("Try " + tries);
             if (tries < 3) {
@@ -105,6 +121,15 @@ class TurnRollbackInterceptorTests {
             }
             return cart;
         }
+    }
+
+    @Test
+    void failedTryOfAHandlerLeavesNothingBehind(@Autowired TestWorkers<Cart> carts) {
+        carts.maxAttempts(1).enlist("Declined", new Cart(List.of()));
+
+        carts.pass(Duration.ZERO);
+
+        assertThat(carts.find("Declined").orElseThrow().state().items()).containsExactly("Refund");
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.dispatch.engine.call.testkit;
 
 import dev.dispatch.engine.call.ReceiverTypes;
 import dev.dispatch.engine.call.ReplySource;
+import dev.dispatch.engine.call.StoredEnds;
 import dev.dispatch.engine.call.WorkerEventPublisher;
 import dev.dispatch.engine.model.Exchange;
 import dev.dispatch.engine.model.TurnResult;
@@ -25,26 +26,30 @@ import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.DeadLetterEvent;
 import dev.dispatch.worker.Worker;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.Assert;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The single roster of a kind in a test, whose turns a {@link ManualClock} runs. */
-public final class ManualRoster<S> implements RosterAccess, ReplySource {
+public final class ManualRoster<S> implements RosterAccess, ReplySource, StoredEnds {
     static final int KEY = 0;
 
     private static final UUID PROCESS = RetryBackoff.UNIT_TEST;
 
-    private final WorkerKind<S> kind;
     private final ManualClock clock;
     private final NewsListener listener;
     private final Set<Long> withdrawn = new HashSet<>();
+    private final Map<String, WorkerSnapshot> ends = new HashMap<>();
+    private WorkerKind<S> kind;
     private WorkerRoster roster = new WorkerRoster();
     private long nextToken = 1;
     private boolean needsExchange;
@@ -73,6 +78,7 @@ public final class ManualRoster<S> implements RosterAccess, ReplySource {
         this.kind = kind;
         this.clock = clock;
         this.listener = listener;
+        roster.reportEndsTo(this::keepEnd);
         clock.add(this);
     }
 
@@ -102,6 +108,20 @@ public final class ManualRoster<S> implements RosterAccess, ReplySource {
                 .deadLetters()
                 .map(letter -> WorkerEventPublisher.eventOf(kind.name(), letter))
                 .toList();
+    }
+
+    public void setMaxAttempts(int attempts) {
+        Assert.isTrue(attempts > 0, "max-attempts must be positive, not " + attempts);
+        kind = kind.withSettings(kind.settings().withMaxAttempts(attempts));
+    }
+
+    private void keepEnd(WorkerSnapshot ended) {
+        ends.put(ended.name(), ended);
+    }
+
+    @Override
+    public Optional<WorkerSnapshot> findEnded(String name, long since) {
+        return Optional.ofNullable(ends.get(name)).filter(ended -> ended.endedAt() >= since);
     }
 
     long nextDueAt() {
@@ -136,7 +156,15 @@ public final class ManualRoster<S> implements RosterAccess, ReplySource {
 
     Runnable savepoint() {
         WorkerRoster copy = WorkerRoster.of(roster.snapshot(), roster.extras());
-        return () -> roster = copy;
+        copy.reportEndsTo(this::keepEnd);
+        WorkerKind<S> kindBefore = kind;
+        Map<String, WorkerSnapshot> endsBefore = Map.copyOf(ends);
+        return () -> {
+            roster = copy;
+            kind = kindBefore;
+            ends.clear();
+            ends.putAll(endsBefore);
+        };
     }
 
     private Exchange.Answer exchange(int limit, List<TurnResult> results) {

@@ -1,0 +1,34 @@
+package dev.dispatch.worker;
+
+/**
+ * A worker that decides what happens when a turn has failed {@code max-attempts} times. Without this interface, Dispatch
+ * pauses the worker.
+ *
+ * <pre>{@code
+ * public Mail giveUp(Mail mail, String failure, Turn turn) {
+ *     campaigns.afterTurn(turn).send(mail.campaign(), new Bounced(turn.name()));
+ *     turn.finish();
+ *     return mail.bounced();
+ * }
+ * }</pre>
+ *
+ * <p>The handler covers scheduled turns. A message still becomes a dead letter, and a worker that crashes instances is
+ * still paused.
+ */
+public interface GiveUpHandler<S> extends Worker<S> {
+    /**
+     * Replaces a turn whose last attempt has failed, and returns the new state. It runs without a backoff, and commits like
+     * a turn, together with {@link Turn#finish}, {@link Turn#next} and {@link Workers#afterTurn}. If the worker does not
+     * finish, it follows its schedule, and its next turn has all attempts again.
+     *
+     * <p>Like a turn, this method can run twice. Its {@link Turn#id} stays the same then, but differs from the id of the
+     * failed turn. If this method throws, Dispatch pauses the worker, and publishes a {@link WorkerGaveUpEvent}.
+     *
+     * <p>A call can come between the last attempt and this method. A termination then skips this method. The failed turn
+     * gets all its attempts again after an update, after a message that changes the schedule, or after a pause.
+     *
+     * @param state as it was before the failed turn
+     * @param failure such as {@code Gave up after 5 attempts: IOException: HTTP 503}
+     */
+    S giveUp(S state, String failure, Turn turn) throws Exception;
+}
