@@ -1,11 +1,12 @@
 package com.example.patterns;
 
+import dev.dispatch.worker.Ended;
+import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
-import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
@@ -19,12 +20,13 @@ import org.springframework.util.Assert;
 /**
  * Fan-out and join: a batch mails each of its recipients, and then reports which mails have failed. Only a window of
  * mails is enlisted at a time, which bounds the state, the mailbox and the checks of the batch.
+ *
+ * <p>Needs {@code dispatch.workers.mails.max-attempts}.
  */
 @Component
 @Kind("batches")
 class BatchJoin implements Receiver<BatchJoin.Batch, BatchJoin.Result> {
     private static final int WINDOW = 100;
-    private static final int ATTEMPTS = 3;
 
     interface Mailer {
         void mail(String batch, int recipient, String idempotencyKey) throws Exception;
@@ -40,6 +42,7 @@ class BatchJoin implements Receiver<BatchJoin.Batch, BatchJoin.Result> {
         }
     }
 
+    /** Only an earlier version has stored stand-ins, for mails that had ended. */
     record Mail(String batch, UUID batchId, int recipient, boolean standIn) {
         String name() {
             return batchId + " " + recipient;
@@ -48,10 +51,12 @@ class BatchJoin implements Receiver<BatchJoin.Batch, BatchJoin.Result> {
 
     record Result(UUID batchId, int recipient, boolean failed) implements WorkerMessage<Batch> {}
 
+    private final Workers<Batch> batches;
     private final Workers<Mail> mails;
     private final Mailer mailer;
 
-    BatchJoin(Workers<Mail> mails, Mailer mailer) {
+    BatchJoin(Workers<Batch> batches, Workers<Mail> mails, Mailer mailer) {
+        this.batches = batches;
         this.mails = mails;
         this.mailer = mailer;
     }
@@ -70,7 +75,7 @@ class BatchJoin implements Receiver<BatchJoin.Batch, BatchJoin.Result> {
     @Override
     public Batch turn(Batch batch, Turn turn) throws Exception {
         if (batch.ended() < batch.size()) {
-            batch.open().forEach(recipient -> replaceIfLost(new Mail(turn.name(), batch.id(), recipient, true), turn));
+            batch.open().forEach(recipient -> check(new Mail(turn.name(), batch.id(), recipient, false), turn));
             return fanOut(batch, turn);
         }
         if (!batch.reported()) {
@@ -95,22 +100,18 @@ class BatchJoin implements Receiver<BatchJoin.Batch, BatchJoin.Result> {
         return new Batch(batch.id(), batch.size(), batch.ended(), false, open, batch.failedBits());
     }
 
-    /**
-     * Enlists a stand-in, which only reports a failure. That is harmless if the mail is not enlisted yet, or has just
-     * ended: changes of one name keep their order, so the name is taken, or the real result comes first.
-     */
-    private void replaceIfLost(Mail standIn, Turn turn) {
-        Status<Mail> mail = mails.find(standIn.name()).orElse(null);
-        if (mail == null) {
-            mails.afterTurn(turn).enlist(standIn.name(), standIn);
-        } else if (mail.paused() && mail.lastFailure() != null) {
-            mails.afterTurn(turn).terminate(standIn.name()); // it has given up, or keeps crashing its instance
+    /** A terminated mail sends no result, so the batch counts it as failed. */
+    private void check(Mail mail, Turn turn) {
+        if (mails.find(mail.name()).filter(Status::gaveUp).isPresent()) {
+            mails.afterTurn(turn).terminate(mail.name()); // it keeps crashing its instance
+        } else if (mails.findEnded(mail.name()).filter(Ended::terminated).isPresent()) {
+            batches.afterTurn(turn).send(mail.batch(), new Result(mail.batchId(), mail.recipient(), true));
         }
     }
 
     @Component
     @Kind("mails")
-    static class MailWorker implements Worker<Mail> {
+    static class MailWorker implements GiveUpHandler<Mail> {
         private final Workers<Batch> batches;
         private final Mailer mailer;
 
@@ -121,10 +122,19 @@ class BatchJoin implements Receiver<BatchJoin.Batch, BatchJoin.Result> {
 
         @Override
         public Mail turn(Mail mail, Turn turn) throws Exception {
-            boolean failed = mail.standIn() || turn.attempt() > ATTEMPTS;
-            if (!failed) {
-                mailer.mail(mail.batch(), mail.recipient(), turn.name());
+            if (mail.standIn()) {
+                return finish(mail, true, turn);
             }
+            mailer.mail(mail.batch(), mail.recipient(), turn.name());
+            return finish(mail, false, turn);
+        }
+
+        @Override
+        public Mail giveUp(Mail mail, String failure, Turn turn) {
+            return finish(mail, true, turn);
+        }
+
+        private Mail finish(Mail mail, boolean failed, Turn turn) {
             batches.afterTurn(turn).send(mail.batch(), new Result(mail.batchId(), mail.recipient(), failed));
             turn.finish();
             return mail;

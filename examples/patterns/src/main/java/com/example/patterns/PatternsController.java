@@ -5,26 +5,21 @@ import com.example.patterns.DelayedMessage.Reminder;
 import com.example.patterns.LongTask.Audit;
 import com.example.patterns.TenantLimit.Tenant;
 import com.example.patterns.TripSaga.Trip;
-import dev.dispatch.worker.MailboxFullException;
 import dev.dispatch.worker.Workers;
-import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.OffsetDateTime;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import org.springframework.http.HttpStatus;
-import org.springframework.http.ProblemDetail;
-import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
-import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
 import org.springframework.web.server.ResponseStatusException;
 
 /** Starts each pattern, and reads its state. A repeated request starts nothing twice; a taken name gets 409. */
 @RestController
 class PatternsController {
+    private final TenantLimit limit;
     private final Workers<Tenant> tenants;
     private final Workers<Batch> batches;
     private final Workers<Trip> trips;
@@ -32,11 +27,13 @@ class PatternsController {
     private final Workers<Audit> audits;
 
     PatternsController(
+            TenantLimit limit,
             Workers<Tenant> tenants,
             Workers<Batch> batches,
             Workers<Trip> trips,
             Workers<Reminder> reminders,
             Workers<Audit> audits) {
+        this.limit = limit;
         this.tenants = tenants;
         this.batches = batches;
         this.trips = trips;
@@ -47,6 +44,11 @@ class PatternsController {
     @PostMapping("/tenants/{name}/exports")
     void export(@PathVariable String name, @RequestParam String id, @RequestParam String report) {
         tenants.send(name, new TenantLimit.Request(id, report));
+    }
+
+    @GetMapping("/tenants/{name}/exports")
+    TenantLimit.Outcome outcome(@PathVariable String name, @RequestParam String id) {
+        return limit.outcomeOf(name, id).orElseThrow();
     }
 
     @PostMapping("/batches/{name}")
@@ -94,26 +96,5 @@ class PatternsController {
         if (!workers.enlist(name, state)) {
             throw new ResponseStatusException(HttpStatus.CONFLICT, name + " already exists");
         }
-    }
-
-    @ExceptionHandler(NoSuchElementException.class)
-    ProblemDetail notFound() {
-        return ProblemDetail.forStatusAndDetail(HttpStatus.NOT_FOUND, "No worker has this name");
-    }
-
-    @ExceptionHandler
-    ProblemDetail invalid(IllegalArgumentException e) {
-        return ProblemDetail.forStatusAndDetail(HttpStatus.BAD_REQUEST, e.getMessage());
-    }
-
-    @ExceptionHandler
-    ProblemDetail unreadable(MethodArgumentTypeMismatchException e) {
-        return ProblemDetail.forStatusAndDetail(
-                HttpStatus.BAD_REQUEST, "Invalid value for '%s': %s".formatted(e.getName(), e.getValue()));
-    }
-
-    @ExceptionHandler({MailboxFullException.class, WorkersUnavailableException.class})
-    ProblemDetail retryLater(RuntimeException e) {
-        return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, e.getMessage());
     }
 }

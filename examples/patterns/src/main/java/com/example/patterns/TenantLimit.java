@@ -1,15 +1,22 @@
 package com.example.patterns;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dispatch.worker.Ended;
+import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
+import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.springframework.stereotype.Component;
 import org.springframework.util.Assert;
@@ -18,13 +25,17 @@ import org.springframework.util.StringUtils;
 /**
  * A limit by key: each tenant runs at most three exports at once. Exports wait as numbered workers, so the queue of a
  * tenant is just two counters.
+ *
+ * <p>Needs {@code dispatch.workers.exports.max-attempts} and {@code await-store=true}.
  */
 @Component
 @Kind("tenants")
 class TenantLimit implements Receiver<TenantLimit.Tenant, TenantLimit.Message> {
     private static final int PLACES = 3;
-    private static final int ATTEMPTS = 3;
     private static final Schedule CHECKS = Schedule.cron("*/10 * * * * *", ZoneOffset.UTC);
+
+    /** Must be at least {@code dispatch.workers.exports.timeout}. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     interface Exporter {
         void export(String tenant, String report, String idempotencyKey) throws Exception;
@@ -48,18 +59,47 @@ class TenantLimit implements Receiver<TenantLimit.Tenant, TenantLimit.Message> {
         ADMITTED,
         DONE,
         FAILED,
+        /** Only an earlier version has stored this, in stand-ins for exports that had ended. */
         ABSENT
     }
 
-    record Export(String tenant, String report, Phase phase) {}
+    record Export(String tenant, String report, Phase phase) {
+        Export with(Phase next) {
+            return new Export(tenant, report, next);
+        }
+    }
 
     /** Tells an export that it has a place. */
     record Admit(String tenant) implements WorkerMessage<Export> {}
 
-    private final Workers<Export> exports;
+    /** Leads from the id of a request to the name of its export. */
+    record Receipt(String export) {
+        static String nameOf(String tenant, String id) {
+            return UUID.nameUUIDFromBytes((tenant + "\n" + id).getBytes(UTF_8)).toString();
+        }
+    }
 
-    TenantLimit(Workers<Export> exports) {
+    record Outcome(Phase phase, boolean terminated, String lastFailure) {}
+
+    private final Workers<Export> exports;
+    private final Workers<Receipt> receipts;
+
+    TenantLimit(Workers<Export> exports, Workers<Receipt> receipts) {
         this.exports = exports;
+        this.receipts = receipts;
+    }
+
+    /** What became of a request; empty until the tenant has handled it. */
+    Optional<Outcome> outcomeOf(String tenant, String id) {
+        return receipts.findEnded(Receipt.nameOf(tenant, id))
+                .flatMap(receipt -> outcomeOf(receipt.state().export()));
+    }
+
+    private Optional<Outcome> outcomeOf(String export) {
+        return exports.find(export)
+                .map(status -> new Outcome(status.state().phase(), false, status.lastFailure()))
+                .or(() -> exports.findEnded(export)
+                        .map(end -> new Outcome(end.state().phase(), end.terminated(), end.lastFailure())));
     }
 
     @Override
@@ -72,35 +112,50 @@ class TenantLimit implements Receiver<TenantLimit.Tenant, TenantLimit.Message> {
     @Override
     public Tenant receive(Tenant tenant, Message message, Turn turn) {
         long requested = tenant.requested();
-        long admitted = tenant.admitted();
         List<String> holders = new ArrayList<>(tenant.holders());
         if (message instanceof Request request) {
-            Export export = new Export(turn.name(), request.report(), Phase.WAITING);
-            exports.afterTurn(turn).enlist(tenant.prefix() + requested++, export);
+            String name = tenant.prefix() + requested++;
+            exports.afterTurn(turn).enlist(name, new Export(turn.name(), request.report(), Phase.WAITING));
+            receipts.afterTurn(turn).put(Receipt.nameOf(turn.name(), request.idempotencyKey()), new Receipt(name));
         } else if (message instanceof Release release) {
             holders.remove(release.export());
         }
-        while (holders.size() < PLACES && admitted < requested) {
-            String next = tenant.prefix() + admitted++;
-            holders.add(next);
-            exports.afterTurn(turn).send(next, new Admit(turn.name()));
-        }
-        return new Tenant(tenant.prefix(), requested, admitted, holders);
+        return fillPlaces(new Tenant(tenant.prefix(), requested, tenant.admitted(), holders), turn);
     }
 
-    /** Looks for holders that cannot release their places. */
     @Override
     public Tenant turn(Tenant tenant, Turn turn) {
         for (String name : tenant.holders()) {
-            Status<Export> holder = exports.find(name).orElse(null);
-            if (holder == null) {
-                // It may not be enlisted yet. A message finds out, because changes of one name keep their order
-                exports.afterTurn(turn).send(name, new Admit(turn.name()));
-            } else if (holder.paused() && holder.lastFailure() != null) {
-                exports.afterTurn(turn).terminate(name); // it has given up, or keeps crashing its instance
+            if (exports.find(name).filter(Status::gaveUp).isPresent()) {
+                exports.afterTurn(turn).terminate(name); // it keeps crashing its instance
             }
         }
-        return tenant;
+        return fillPlaces(tenant, turn);
+    }
+
+    private Tenant fillPlaces(Tenant tenant, Turn turn) {
+        // A terminated export sends no Release. And in a burst, a Release waits behind all requests in the mailbox
+        List<String> holders = new ArrayList<>(tenant.holders());
+        holders.removeIf(name ->
+                exports.findEnded(name).filter(end -> !mayStillRun(end, turn)).isPresent());
+
+        long admitted = tenant.admitted();
+        while (holders.size() < PLACES && admitted < tenant.requested()) {
+            String next = tenant.prefix() + admitted++;
+            holders.add(next);
+            if (exports.findEnded(next).isEmpty()) {
+                exports.afterTurn(turn).send(next, new Admit(turn.name()));
+            } else {
+                turn.next(Duration.ZERO); // it was terminated while it waited, so the next turn frees its place
+            }
+        }
+        return new Tenant(tenant.prefix(), tenant.requested(), admitted, holders);
+    }
+
+    /** A termination interrupts a running export, but does not wait for it. */
+    private static boolean mayStillRun(Ended<Export> end, Turn turn) {
+        return end.state().phase() == Phase.ADMITTED
+                && turn.dueAt().isBefore(end.at().plus(TIMEOUT));
     }
 
     @Override
@@ -110,7 +165,7 @@ class TenantLimit implements Receiver<TenantLimit.Tenant, TenantLimit.Message> {
 
     @Component
     @Kind("exports")
-    static class ExportWorker implements Receiver<Export, Admit> {
+    static class ExportWorker implements Receiver<Export, Admit>, GiveUpHandler<Export> {
         private final Workers<Tenant> tenants;
         private final Exporter exporter;
 
@@ -119,42 +174,50 @@ class TenantLimit implements Receiver<TenantLimit.Tenant, TenantLimit.Message> {
             this.exporter = exporter;
         }
 
-        /** Stands in for an ended export, to release its place. Dispatch first awaits a terminated attempt. */
-        @Override
-        public Export initial(String name) {
-            return new Export("", "", Phase.ABSENT);
-        }
-
         @Override
         public Export receive(Export export, Admit admit, Turn turn) {
             if (export.phase() == Phase.ABSENT) {
-                release(admit.tenant(), turn);
-                return export;
+                turn.finish();
             }
-            return new Export(export.tenant(), export.report(), Phase.ADMITTED);
+            return export.phase() == Phase.WAITING ? export.with(Phase.ADMITTED) : export;
         }
 
         @Override
         public Export turn(Export export, Turn turn) throws Exception {
-            if (export.phase() != Phase.ADMITTED) {
-                return export; // a manual run must not exceed the limit
-            }
-            boolean failed = turn.attempt() > ATTEMPTS;
-            if (!failed) {
+            if (export.phase() == Phase.ADMITTED) {
                 exporter.export(export.tenant(), export.report(), turn.name());
+                tenants.afterTurn(turn).send(export.tenant(), new Release(turn.name()));
+                // Finishes only when DONE is stored. Otherwise a crash of all could repeat an export that has no place
+                turn.next(Duration.ZERO);
+                return export.with(Phase.DONE);
             }
-            release(export.tenant(), turn);
-            return new Export(export.tenant(), export.report(), failed ? Phase.FAILED : Phase.DONE);
+            if (export.phase() == Phase.DONE) {
+                turn.finish();
+            }
+            return export;
+        }
+
+        @Override
+        public Export giveUp(Export export, String failure, Turn turn) {
+            tenants.afterTurn(turn).send(export.tenant(), new Release(turn.name()));
+            turn.finish();
+            return export.with(Phase.FAILED);
         }
 
         @Override
         public Schedule schedule(Export export) {
-            return export.phase() == Phase.ADMITTED ? Schedule.once() : Schedule.never();
+            return export.phase() == Phase.WAITING ? Schedule.never() : Schedule.once();
         }
+    }
 
-        private void release(String tenant, Turn turn) {
-            tenants.afterTurn(turn).send(tenant, new Release(turn.name()));
+    /** A receipt finishes at once, so it needs no memory, and the store deletes it after {@code keep-ended}. */
+    @Component
+    @Kind("receipts")
+    static class ReceiptWorker implements Worker<Receipt> {
+        @Override
+        public Receipt turn(Receipt receipt, Turn turn) {
             turn.finish();
+            return receipt;
         }
     }
 }

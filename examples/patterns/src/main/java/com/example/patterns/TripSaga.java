@@ -20,6 +20,8 @@ import org.springframework.util.StringUtils;
 @Kind("trips")
 class TripSaga implements Worker<TripSaga.Trip> {
     private static final List<String> STEPS = List.of("flight", "hotel", "car");
+
+    /** The attempts of a booking. {@code max-attempts} would also limit those of a cancellation. */
     private static final int ATTEMPTS = 3;
 
     /** Both methods must be idempotent for each reference. */
@@ -38,16 +40,24 @@ class TripSaga implements Worker<TripSaga.Trip> {
         CANCELLED
     }
 
-    record Trip(UUID id, String destination, Phase phase, int step) {
+    /** A trip keeps the steps with which it has begun, so a deploy can change {@link #STEPS}. */
+    record Trip(UUID id, String destination, Phase phase, int step, List<String> steps) {
+        Trip {
+            if (steps == null || steps.isEmpty()) {
+                steps = List.of(
+                        "flight", "hotel", "car"); // an earlier version has stored this trip; never change these
+            }
+        }
+
         static Trip to(String destination) {
             Assert.isTrue(
                     StringUtils.hasText(destination) && destination.length() <= 200,
                     "A destination has 1 to 200 characters");
-            return new Trip(UUID.randomUUID(), destination, Phase.BOOKING, 0);
+            return new Trip(UUID.randomUUID(), destination, Phase.BOOKING, 0, STEPS);
         }
 
         Trip with(Phase phase, int step) {
-            return new Trip(id, destination, phase, step);
+            return new Trip(id, destination, phase, step, steps);
         }
     }
 
@@ -64,7 +74,7 @@ class TripSaga implements Worker<TripSaga.Trip> {
         }
         turn.next(Duration.ZERO);
         int step = trip.step();
-        String item = STEPS.get(step);
+        String item = trip.steps().get(step);
         String reference = trip.id() + "-" + item;
         if (trip.phase() == Phase.CANCELLING) {
             agency.cancel(item, reference); // retried until it succeeds
@@ -74,6 +84,6 @@ class TripSaga implements Worker<TripSaga.Trip> {
             // Cancels this step too, because an attempt that timed out or crashed may have booked it
             return trip.with(Phase.CANCELLING, step);
         }
-        return step == STEPS.size() - 1 ? trip.with(Phase.BOOKED, step) : trip.with(Phase.BOOKING, step + 1);
+        return step == trip.steps().size() - 1 ? trip.with(Phase.BOOKED, step) : trip.with(Phase.BOOKING, step + 1);
     }
 }

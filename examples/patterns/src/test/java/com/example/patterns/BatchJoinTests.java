@@ -50,28 +50,53 @@ class BatchJoinTests {
     }
 
     @Test
-    void mailThatIsTerminatedOrPausedAfterAFailureHasFailed() throws Exception {
-        start(5, 1, 2, 3);
+    void terminatedMailHasFailedAndKeepsItsOutcome() throws Exception {
+        start(5, 1, 2);
         reset(mailer);
-        mails.terminate(news().id() + " 1");
-        mails.pause(news().id() + " 2");
 
-        assertReportsOnce(1, 2);
+        mails.terminate(news().id() + " 1");
+
+        assertReportsOnce(1);
+        assertThat(mails.findEnded(news().id() + " 1").orElseThrow().terminated())
+                .isTrue();
     }
 
     @Test
-    void standInForASentMailChangesNothing() throws Exception {
-        start(2, 1);
-        Mail standIn = new Mail("news", news().id(), 0, true);
-        mails.enlist(standIn.name(), standIn);
+    void mailsThatAnOperatorPausesDuringAnOutageAreSentAfterwards() throws Exception {
+        start(3, 0, 1, 2);
+        mails.stream().forEach(mail -> mails.pause(mail.name()));
+        batches.pass(Duration.ofHours(1));
+
+        reset(mailer);
+        mails.stream().forEach(mail -> mails.resume(mail.name()));
+
+        assertReportsOnce();
+        verify(mailer, times(3)).mail(any(), anyInt(), any());
+    }
+
+    @Test
+    void mailThatKeepsCrashingHasFailed() throws Exception {
+        doThrow(new OutOfMemoryError()).when(mailer).mail(any(), eq(1), any());
+
+        start(2);
 
         assertReportsOnce(1);
     }
 
     @Test
+    void storedStandInIsNotMailed() throws Exception {
+        start(2, 1);
+        Mail standIn = new Mail("news", news().id(), 0, true);
+        mails.enlist(standIn.name(), standIn);
+
+        assertReportsOnce(1);
+        verify(mailer).mail(any(), eq(0), any());
+    }
+
+    @Test
     void batchIgnoresTheMailsOfATerminatedOneWithItsName() throws Exception {
         start(1, 0);
-        batches.pass(Duration.ofSeconds(5));
+        batches.pass(Duration.ofSeconds(1));
         batches.terminate("news");
         start(1);
         batches.pass(Duration.ofSeconds(2)); // the old mail reports its failure, and the new one has an attempt left

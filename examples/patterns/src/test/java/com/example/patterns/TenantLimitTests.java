@@ -10,12 +10,15 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 
 import com.example.patterns.TenantLimit.Export;
+import com.example.patterns.TenantLimit.Outcome;
+import com.example.patterns.TenantLimit.Phase;
 import com.example.patterns.TenantLimit.Tenant;
 import dev.dispatch.worker.AutoConfigureTestWorkers;
 import dev.dispatch.worker.TestWorkers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -39,7 +42,7 @@ class TenantLimitTests {
 
     private final List<String> exported = new ArrayList<>();
 
-    /** A broken export keeps its place during its retries, for 7 s. */
+    /** A broken export keeps its place during its retries, for 3 s. */
     @BeforeEach
     void exportAllButBrokenReports() throws Exception {
         doAnswer(call -> exported.add(call.getArgument(1))).when(exporter).export(any(), any(), any());
@@ -61,24 +64,78 @@ class TenantLimitTests {
     }
 
     @Test
-    void terminatedHolderFreesItsPlace() {
+    void terminatedHolderFreesItsPlaceAfterItsTimeout() {
         request("Acme", "broken", "broken", "broken", "orders");
         acme().holders().forEach(exports::terminate);
 
-        tenants.pass(Duration.ofSeconds(10));
+        tenants.pass(Duration.ofSeconds(59));
+        assertThat(exported).isEmpty();
+
+        tenants.pass(Duration.ofSeconds(11));
+        assertThat(exported).containsExactly("orders");
+        assertThat(exports.findEnded(acme().prefix() + 0).orElseThrow().terminated())
+                .isTrue();
+    }
+
+    @Test
+    void exportsThatAnOperatorPausesDuringAnOutageRunAfterwards() throws Exception {
+        request("Acme", "broken", "broken", "broken", "orders");
+        exports.stream().forEach(export -> exports.pause(export.name()));
+        tenants.pass(Duration.ofHours(1));
+
+        doAnswer(call -> exported.add("repaired")).when(exporter).export(any(), eq("broken"), any());
+        exports.stream().forEach(export -> exports.resume(export.name()));
+        tenants.pass(Duration.ZERO);
+
+        assertThat(exported).containsExactly("repaired", "repaired", "repaired", "orders");
+    }
+
+    @Test
+    void holderThatKeepsCrashingFreesItsPlace() throws Exception {
+        doThrow(new OutOfMemoryError()).when(exporter).export(any(), eq("huge"), any());
+        request("Acme", "huge", "huge", "huge", "orders");
+
+        tenants.pass(Duration.ofMinutes(2));
 
         assertThat(exported).containsExactly("orders");
     }
 
     @Test
-    void holderThatIsPausedAfterAFailureFreesItsPlace() {
-        request("Acme", "broken", "broken", "broken", "orders");
-        acme().holders().forEach(exports::pause);
+    void callerLearnsTheOutcomeByItsOwnId(@Autowired TenantLimit limit) {
+        tenants.call("Acme", new TenantLimit.Request("1", "orders"));
+        tenants.call("Acme", new TenantLimit.Request("2", "broken"));
+        assertThat(limit.outcomeOf("Acme", "2")).contains(new Outcome(Phase.ADMITTED, false, "IOException: Broken"));
 
-        tenants.pass(Duration.ofSeconds(20));
+        tenants.pass(Duration.ofSeconds(3));
 
-        assertThat(exported).containsExactly("orders");
-        assertThat(exports.stream()).isEmpty();
+        assertThat(acme().holders()).isEmpty();
+        assertThat(limit.outcomeOf("Acme", "1")).contains(new Outcome(Phase.DONE, false, null));
+        assertThat(limit.outcomeOf("Acme", "2"))
+                .contains(new Outcome(Phase.FAILED, false, "Gave up after 3 attempts: IOException: Broken"));
+        assertThat(limit.outcomeOf("Bakery", "1")).isEmpty();
+    }
+
+    @Test
+    void placesStayBusyWhileRequestsFillTheMailbox() throws Exception {
+        List<Long> handledRequests = new ArrayList<>();
+        doAnswer(call -> handledRequests.add(acme().requested())).when(exporter).export(any(), any(), any());
+
+        request("Acme", Collections.nCopies(500, "orders").toArray(String[]::new));
+
+        assertThat(handledRequests).hasSize(500);
+        assertThat(handledRequests.get(100)).isLessThan(500);
+    }
+
+    @Test
+    void storedStandInFreesItsPlaceAndExportsNothing() {
+        tenants.enlist("Acme", new Tenant("Acme ", 1, 1, List.of("Acme 0")));
+        exports.enlist("Acme 0", new Export("", "", Phase.ABSENT));
+        exports.send("Acme 0", new TenantLimit.Admit("Acme"));
+
+        tenants.pass(Duration.ofSeconds(10));
+
+        assertThat(acme().holders()).isEmpty();
+        assertThat(exported).isEmpty();
     }
 
     @Test

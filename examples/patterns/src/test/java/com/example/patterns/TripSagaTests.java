@@ -9,7 +9,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 class TripSagaTests {
     private final List<String> requests = new ArrayList<>();
@@ -59,6 +61,25 @@ class TripSagaTests {
 
         assertThat(travelTo("Venice")).isEqualTo(TripSaga.Phase.CANCELLED);
         assertThat(requests).hasSize(6 + 12).endsWith("cancel hotel", "cancel flight");
+    }
+
+    @Test
+    void tripCancelsItsOwnStepsAfterADeployHasAddedAFirstOne() {
+        trips.enlist(
+                "Ada", new Trip(UUID.randomUUID(), "Venice", TripSaga.Phase.CANCELLING, 0, List.of("hotel", "car")));
+
+        trips.pass(Duration.ZERO);
+
+        assertThat(requests).containsExactly("cancel hotel");
+    }
+
+    @Test
+    void tripThatWasStoredWithoutStepsHasTheOriginalOnes() {
+        trips.enlist("Ada", JsonMapper.shared().readValue("{\"phase\": \"CANCELLING\", \"step\": 1}", Trip.class));
+
+        trips.pass(Duration.ZERO);
+
+        assertThat(requests).containsExactly("cancel hotel", "cancel flight");
     }
 
     private TripSaga.Phase travelTo(String destination) {

@@ -91,6 +91,8 @@ class PatternsIT {
             cluster.post("/trips/%s?destination=Venice".formatted(name));
             trips.add(name);
             moveReminder("moved-" + name);
+            cluster.post("/carts/%d?user=Ada&remindAt=2099-01-01T00:00:00Z".formatted(trips.size()));
+            cluster.post("/carts/%d/order".formatted(trips.size()));
             raceReminder("raced-" + name, trips.size() % 2 * 500);
             return phaseOf("/trips/" + trips.get(first)).startsWith("CANCEL");
         });
@@ -125,6 +127,15 @@ class PatternsIT {
         JsonNode holders = patiently().until(() -> cluster.get("/tenants/Acme").get("holders"), all -> all.size() == 1);
         cluster.steer("exports", "terminate", holders.get(0).asString());
         patiently().until(() -> cluster.get("/tenants/Acme").get("holders").isEmpty());
+
+        assertThat(phaseOf("/tenants/Acme/exports?id=broken")).isEqualTo("FAILED");
+        assertThat(cluster.get("/tenants/Acme/exports?id=unwanted")
+                        .get("terminated")
+                        .asBoolean())
+                .isTrue();
+        assertThat(IntStream.range(0, EXPORTS))
+                .map(id -> phaseOf("/tenants/Acme/exports?id=" + id))
+                .containsOnly("DONE");
 
         List<Served> exports = cluster.served("export Acme");
         assertServed(exports, IntStream.range(0, EXPORTS), 3 * KILLS);
@@ -178,6 +189,10 @@ class PatternsIT {
             assertThat(inbox.get("notes").asInt()).as(name).isOne();
             assertThat(Instant.parse(inbox.get("sentAt").asString())).isAfterOrEqualTo(due);
         }));
+        IntStream.rangeClosed(1, trips.size())
+                .forEach(cart -> patiently()
+                        .untilAsserted(() ->
+                                assertThat(phaseOf("/reminders/cart:" + cart)).isEqualTo("CANCELLED")));
         for (String name : cancelledNotes) {
             assertThat(cluster.get("/dispatch/api/workers/inboxes?search=" + name)
                             .get("content"))
