@@ -24,8 +24,8 @@ public interface GiveUpHandler<S> extends Worker<S> {
      * <p>Like a turn, this method can run twice. Its {@link Turn#id} stays the same then, but differs from the id of the
      * failed turn. If this method throws, Dispatch pauses the worker, and publishes a {@link WorkerGaveUpEvent}.
      *
-     * <p>A call can come between the last attempt and this method. A termination then skips this method. The failed turn
-     * gets all its attempts again after an update, after a message that changes the schedule, or after a pause.
+     * <p>The worker can be changed between its last attempt and this method. After a termination, this method does not
+     * run. After an update, a pause, or a message that changes the schedule, the turn gets all its attempts again.
      *
      * @param state as it was before the failed turn
      * @param failure such as {@code Gave up after 5 attempts: IOException: HTTP 503}

@@ -28,6 +28,7 @@ public record Status<S>(
     /**
      * Whether Dispatch itself has paused the worker, because its turn has failed {@code max-attempts} times, or has crashed
      * three instances. An update clears this together with {@code lastFailure}, although the worker stays paused.
+     * It is also true if somebody has paused the worker during its last attempt, and that attempt has failed.
      */
     public boolean gaveUp() {
         return paused

@@ -126,9 +126,10 @@ public interface Workers<S> {
      *
      * <p>An empty result does not prove that the worker never existed. The store keeps an ended worker for
      * {@code keep-ended}, and up to a million of each kind. Without a store, only about 3,000 with small states are kept.
+     * A long outage of the store, or a merge after a split, can also drop the record of an end.
      * The result can include an end that is not saved yet, which a crash of all instances would undo.
      *
-     * @throws WorkersUnavailableException if only the store could tell, and does not answer
+     * @throws WorkersUnavailableException if only the store could tell, and fails or does not answer within 10 s
      * @throws UnreadableStateException if the last state does not fit the type
      */
     default Optional<Ended<S>> findEnded(String name) {

@@ -136,7 +136,10 @@ class OutcomesTests {
         mails.pass(Duration.ofDays(3));
         assertThat(mails.find("Ada").orElseThrow())
                 .returns(true, Status::gaveUp)
-                .returns("Gave up after 3 attempts: giveUp() failed: IllegalStateException: Bug", Status::lastFailure);
+                .returns(
+                        "Gave up after 3 attempts: giveUp() failed with IllegalStateException: Bug, when it handled: "
+                                + GAVE_UP,
+                        Status::lastFailure);
         assertThat(reports.find("Ada")).isEmpty();
 
         mails.resume("Ada");

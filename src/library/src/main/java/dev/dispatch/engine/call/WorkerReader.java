@@ -56,7 +56,11 @@ final class WorkerReader<S> {
     Optional<Ended<S>> findEnded(String name) {
         return snapshot(name) != null
                 ? Optional.empty()
-                : lastEnd(WorkerName.withSpaces(name)).map(this::ended);
+                : lastEnd(WorkerName.withSpaces(name))
+                        // A full save ends the rows of missing workers, and knows neither their cause nor their last
+                        // state
+                        .filter(end -> end.cause() != null)
+                        .map(this::ended);
     }
 
     /** Finds the end of a worker that is absent. Asks the roster first, because ends move from there to the store. */

@@ -293,7 +293,7 @@ public final class WorkerRoster extends Roster {
 
     /**
      * The workers that ended last and whose names contain the search text, the oldest first. A worker of exactly that name
-     * is included until the store has its end, however many others have ended since.
+     * is also included while its end waits for a save.
      */
     public List<WorkerSnapshot> recentlyEnded(String search) {
         Predicate<String> matches = WorkerSelection.matching(search).selectsName();

@@ -17,7 +17,6 @@ import dev.dispatch.engine.turn.pool.PoolTicket;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.Turn;
-import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -29,8 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One attempt of a {@link TurnTask}. {@link #callWorker} reads the state, calls the worker, and computes the result: the new state with its deadline, or
@@ -39,7 +36,6 @@ import org.slf4j.LoggerFactory;
  * <p>The attempt runs in one thread. Other threads stop it through its {@link #control}.
  */
 final class RunningTurn<S> implements Turn {
-    private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     final AttemptControl control = new AttemptControl();
     final TurnRequests requests = new TurnRequests();
@@ -188,7 +184,7 @@ final class RunningTurn<S> implements Turn {
                 effects);
     }
 
-    /** Writes the state of a finished worker. Unless a caller waits for that state, only the console shows it, so a failure is no reason for a retry. */
+    /** Writes the state of a finished worker. Unless a caller waits for that state, a failure is no reason to repeat the work. */
     private byte @Nullable [] lastState(S after, Decoded<S> before) {
         try {
             return kind.write(after, before);
@@ -197,7 +193,12 @@ final class RunningTurn<S> implements Turn {
             if (message != null && message.caller() != null) {
                 throw e;
             }
-            log.debug("{} ({}) finishes with the state before its last turn", name(), kind.name(), e);
+            kind.observer()
+                    .failures()
+                    .log(
+                            name(),
+                            "has finished the worker, but its last state is not kept: "
+                                    + CauseChain.of(e).message());
             return null;
         }
     }

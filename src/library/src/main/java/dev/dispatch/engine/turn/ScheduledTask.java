@@ -136,7 +136,10 @@ final class ScheduledTask<S> implements TurnTask<S> {
         if (handledFailure != null) {
             return failure.isAborted()
                     ? handlerRunsNext(handledFailure)
-                    : new Ending(Outcome.GAVE_UP, deadline, "giveUp() failed: " + failure.text());
+                    : new Ending(
+                            Outcome.GAVE_UP,
+                            deadline,
+                            "giveUp() failed with %s, when it handled: %s".formatted(failure.text(), handledFailure));
         }
         Timing timing = timingBefore();
         Integer maxAttempts = kind.settingsOf(worker.name()).maxAttempts();

@@ -450,7 +450,7 @@ public final class TurnLoop<S> {
     void takeTurns() {
         events.execute(() -> {
             phase = phase.takeTurns();
-            links.forEach(RosterLink::flush); // after a pause, turns that have failed wait for a move that never comes
+            links.forEach(RosterLink::flush); // repeats the turns that failed during a pause
             links.forEach(RosterLink::resync);
         });
     }

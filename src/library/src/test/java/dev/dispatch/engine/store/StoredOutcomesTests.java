@@ -16,6 +16,7 @@ import dev.dispatch.worker.WorkersUnavailableException;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -79,15 +80,22 @@ class StoredOutcomesTests {
                         .isOne();
             }
             bean.restart.countDown();
+            // A start loads the ends of the last hour, and only the store has older ones
+            Duration age = Duration.ofHours(2);
+            new JdbcTemplate(pool).update("UPDATE dispatch_workers SET ended_at = ended_at - ?", age.toMillis());
 
             try (ConfigurableApplicationContext second = start(pool)) {
                 Workers<String> mails = mailsOf(second);
                 await().untilAsserted(() -> assertThat(mails.findEnded("Bob").map(Ended::lastFailure))
                         .contains(FAILURE));
                 assertThat(bean.attempts).hasValue(3);
-                assertThat(mails.findEnded("Ada")).contains(bounced);
+                assertThat(mails.findEnded("Ada"))
+                        .contains(new Ended<>("Ada", "bounced", bounced.at().minus(age), false, FAILURE));
                 assertThat(mails.findEnded("Cy").map(Ended::terminated)).contains(true);
                 assertThat(mails.findEnded("Di")).isEmpty();
+
+                new JdbcTemplate(pool).update("UPDATE dispatch_workers SET finished = NULL WHERE name = 'Cy'");
+                assertThat(mails.findEnded("Cy")).as("an end of unknown cause").isEmpty();
 
                 new JdbcTemplate(pool).execute("ALTER TABLE dispatch_workers RENAME TO away");
                 assertThatThrownBy(() -> mails.findEnded("Di")).isInstanceOf(WorkersUnavailableException.class);
