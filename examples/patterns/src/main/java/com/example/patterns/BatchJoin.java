@@ -42,7 +42,7 @@ class BatchJoin implements Receiver<BatchJoin.Batch, BatchJoin.Result> {
         }
     }
 
-    /** Only an earlier version has stored stand-ins, for mails that had ended. */
+    /** {@code standIn} is true only in states of an earlier version. Such a mail is not sent. */
     record Mail(String batch, UUID batchId, int recipient, boolean standIn) {
         String name() {
             return batchId + " " + recipient;
@@ -103,7 +103,7 @@ class BatchJoin implements Receiver<BatchJoin.Batch, BatchJoin.Result> {
     /** A terminated mail sends no result, so the batch counts it as failed. */
     private void check(Mail mail, Turn turn) {
         if (mails.find(mail.name()).filter(Status::gaveUp).isPresent()) {
-            mails.afterTurn(turn).terminate(mail.name()); // it keeps crashing its instance
+            mails.afterTurn(turn).terminate(mail.name()); // for example, it keeps crashing its instance
         } else if (mails.findEnded(mail.name()).filter(Ended::terminated).isPresent()) {
             batches.afterTurn(turn).send(mail.batch(), new Result(mail.batchId(), mail.recipient(), true));
         }

@@ -12,12 +12,15 @@ import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
@@ -36,6 +39,8 @@ class TenantLimit implements Receiver<TenantLimit.Tenant, TenantLimit.Message> {
 
     /** Must be at least {@code dispatch.workers.exports.timeout}. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private static final Logger log = LoggerFactory.getLogger(TenantLimit.class);
 
     interface Exporter {
         void export(String tenant, String report, String idempotencyKey) throws Exception;
@@ -59,7 +64,7 @@ class TenantLimit implements Receiver<TenantLimit.Tenant, TenantLimit.Message> {
         ADMITTED,
         DONE,
         FAILED,
-        /** Only an earlier version has stored this, in stand-ins for exports that had ended. */
+        /** Occurs only in states of an earlier version. Such an export does not run. */
         ABSENT
     }
 
@@ -91,8 +96,11 @@ class TenantLimit implements Receiver<TenantLimit.Tenant, TenantLimit.Message> {
 
     /** What became of a request; empty until the tenant has handled it. */
     Optional<Outcome> outcomeOf(String tenant, String id) {
-        return receipts.findEnded(Receipt.nameOf(tenant, id))
-                .flatMap(receipt -> outcomeOf(receipt.state().export()));
+        String name = Receipt.nameOf(tenant, id);
+        return receipts.find(name)
+                .map(Status::state)
+                .or(() -> receipts.findEnded(name).map(Ended::state))
+                .flatMap(receipt -> outcomeOf(receipt.export()));
     }
 
     private Optional<Outcome> outcomeOf(String export) {
@@ -127,7 +135,7 @@ class TenantLimit implements Receiver<TenantLimit.Tenant, TenantLimit.Message> {
     public Tenant turn(Tenant tenant, Turn turn) {
         for (String name : tenant.holders()) {
             if (exports.find(name).filter(Status::gaveUp).isPresent()) {
-                exports.afterTurn(turn).terminate(name); // it keeps crashing its instance
+                exports.afterTurn(turn).terminate(name); // for example, it keeps crashing its instance
             }
         }
         return fillPlaces(tenant, turn);
@@ -136,20 +144,30 @@ class TenantLimit implements Receiver<TenantLimit.Tenant, TenantLimit.Message> {
     private Tenant fillPlaces(Tenant tenant, Turn turn) {
         // A terminated export sends no Release. And in a burst, a Release waits behind all requests in the mailbox
         List<String> holders = new ArrayList<>(tenant.holders());
-        holders.removeIf(name ->
-                exports.findEnded(name).filter(end -> !mayStillRun(end, turn)).isPresent());
+        holders.removeIf(
+                name -> endOf(name).filter(end -> !mayStillRun(end, turn)).isPresent());
 
         long admitted = tenant.admitted();
         while (holders.size() < PLACES && admitted < tenant.requested()) {
             String next = tenant.prefix() + admitted++;
             holders.add(next);
-            if (exports.findEnded(next).isEmpty()) {
+            if (endOf(next).isEmpty()) {
                 exports.afterTurn(turn).send(next, new Admit(turn.name()));
             } else {
                 turn.next(Duration.ZERO); // it was terminated while it waited, so the next turn frees its place
             }
         }
         return new Tenant(tenant.prefix(), tenant.requested(), admitted, holders);
+    }
+
+    /** A failed lookup must not fail the request that is being handled. */
+    private Optional<Ended<Export>> endOf(String export) {
+        try {
+            return exports.findEnded(export);
+        } catch (WorkersUnavailableException e) {
+            log.warn("Cannot tell whether {} has ended; checking again later: {}", export, e.getMessage());
+            return Optional.empty();
+        }
     }
 
     /** A termination interrupts a running export, but does not wait for it. */
@@ -206,7 +224,11 @@ class TenantLimit implements Receiver<TenantLimit.Tenant, TenantLimit.Message> {
 
         @Override
         public Schedule schedule(Export export) {
-            return export.phase() == Phase.WAITING ? Schedule.never() : Schedule.once();
+            return switch (export.phase()) {
+                case ADMITTED -> Schedule.once();
+                case DONE -> CHECKS; // in case an earlier version has taken the turn that should finish it
+                default -> Schedule.never();
+            };
         }
     }
 
