@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admits the turns of all kinds to one connection pool. A turn waits here, in its {@linkplain KindLanes lane}, before
@@ -18,6 +19,8 @@ import java.util.concurrent.locks.ReentrantLock;
  *   <li>A turn enters while more than a fifth of the pool is free. That fifth is the share of the application.
  *   <li>If there are several lanes, the last connection of the turns' share is reserved for lanes that have short
  *       turns, or no turn inside. So slow turns cannot starve the other lanes.
+ *   <li>A lane that has blocked the reserve yields it if a quick lane has waited lately. The length of a turn cannot tell
+ *       the two apart, because a turn may hold its connection throughout, or for one brief query.
  *   <li>A slow turn can take the reserve too, because nobody knows its length beforehand. So a lane with short turns
  *       may borrow one connection of the application, if that leaves the application another one.
  *   <li>One turn for every four connections may always be inside, so that a busy application cannot stop all turns.
@@ -42,6 +45,12 @@ public final class PoolGate {
     /** A short turn ends within this time after it has entered. */
     private static final long SHORT_TURN_MILLIS = 1_000;
 
+    /** A lane blocks the reserve if it takes the reserve, and no connection is free after this time. */
+    private static final long BLOCKING_MILLIS = 20;
+
+    /** How long the gate remembers that a lane has blocked the reserve, and that a quick lane has waited. */
+    private static final long YIELD_MILLIS = 5_000;
+
     /** A queue of similar turns. The gate guards its mutable fields. */
     final class Lane {
         /** Held by the turn that enters next. */
@@ -54,6 +63,8 @@ public final class PoolGate {
         private boolean isWarm;
         private int inside;
         private boolean hasShortTurns;
+        private long refusedAt;
+        private long blockedReserveAt;
 
         /** Whether the first of the turns inside took the reserve, and the reserve has come back quickly since. */
         private boolean returnsReserve;
@@ -65,6 +76,15 @@ public final class PoolGate {
             this.kind = kind;
             this.turns = turns;
             this.hasShortTurns = hasShortTurns;
+        }
+
+        private boolean qualifiesForReserve() {
+            return hasShortTurns || returnsReserve;
+        }
+
+        private boolean isQuick(int size, long now) {
+            // If a lane has more turns inside than the pool has connections, its turns do not keep their connections
+            return inside > size || (qualifiesForReserve() && Math.abs(now - blockedReserveAt) >= YIELD_MILLIS);
         }
 
         /** How many turns wait in this lane. */
@@ -112,6 +132,9 @@ public final class PoolGate {
     private Lane lastLane = new Lane("", Set.of(), false);
     private long lastEnteredAt;
 
+    /** The lane that has taken the reserve, until the gate knows whether that lane blocks it. */
+    private @Nullable Lane reserveHolder;
+
     public PoolGate(ApplicationPool pool, InstantSource clock) {
         this.pool = pool;
         this.clock = clock;
@@ -149,9 +172,11 @@ public final class PoolGate {
         int share = Math.max(1, size - Math.max(1, size / 5));
         int reserve = lanes.size() > 1 && share > 1 ? 1 : 0;
         updateExpectedUse(pool.active().getAsInt() + pool.waiting().getAsInt(), now);
+        watchReserve(share, now);
 
         boolean hasRoom = expectedUse < share - reserve;
-        if (!hasRoom && turnsInside >= guaranteedTurns() && !mayTakeReserve(lane, share, size)) {
+        if (!hasRoom && turnsInside >= guaranteedTurns() && !mayTakeReserve(lane, share, size, now)) {
+            lane.refusedAt = now;
             lane.refusedSince = lane.refusedSince == 0 ? now : lane.refusedSince;
             lane.returnsReserve &= Math.abs(now - lane.refusedSince) < QUICK_QUERY_MILLIS;
             return false;
@@ -167,13 +192,17 @@ public final class PoolGate {
         expectedUse++;
         lastLane = lane;
         lastEnteredAt = now;
+        // A cold lane would seem to block the reserve, because the gate still waits for its arrival
+        if (expectedUse == share && lane.isWarm) {
+            reserveHolder = lane;
+        }
         return true;
     }
 
-    private boolean mayTakeReserve(Lane lane, int share, int size) {
+    private boolean mayTakeReserve(Lane lane, int share, int size, long now) {
         if (lane.inside > 0) {
-            // If a lane has more turns inside than the pool has connections, its turns do not keep their connections
-            return expectedUse < share && (lane.hasShortTurns || lane.returnsReserve || lane.inside > size);
+            return expectedUse < share
+                    && (lane.isQuick(size, now) || (lane.qualifiesForReserve() && !hasQuickLaneWaited(size, now)));
         }
         // The application's connections do not use up the reserve: their threads may wait for this very turn
         int heldByTurns = Math.min(turnsInside, expectedUse);
@@ -181,6 +210,20 @@ public final class PoolGate {
         // A turn may need a second connection. So the last one stays free, unless waiting callers hold all others
         int usable = callers.count() >= size - 1 ? size : size - 1;
         return expectedUse < usable && heldByTurns < share + borrowable;
+    }
+
+    private boolean hasQuickLaneWaited(int size, long now) {
+        return lanes.stream()
+                .anyMatch(lane -> Math.abs(now - lane.refusedAt) < YIELD_MILLIS && lane.isQuick(size, now));
+    }
+
+    private void watchReserve(int share, long now) {
+        if (expectedUse < share) {
+            reserveHolder = null;
+        } else if (reserveHolder != null && Math.abs(now - lastEnteredAt) > BLOCKING_MILLIS) {
+            reserveHolder.blockedReserveAt = now;
+            reserveHolder = null;
+        }
     }
 
     /** Trusts a lower count of the pool only when the last turn has had time to take its connection. */

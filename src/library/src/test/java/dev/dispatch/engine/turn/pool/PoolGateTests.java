@@ -99,6 +99,37 @@ class PoolGateTests {
     }
 
     @Test
+    void shortImportsYieldTheReserveForAWhileAfterAQuickKindHasWaited() {
+        size = 5;
+        PoolGate.Lane quick = lane();
+        takesShortTurn(quick);
+        takesShortTurn(imports);
+        fill(imports);
+        assertThat(takesShortTurn(quick)).isFalse();
+
+        end(imports, 500);
+
+        assertThat(fill(imports)).isZero();
+        assertThat(takesShortTurn(quick)).isTrue();
+        now += 4_000;
+        assertThat(fill(imports)).isOne();
+    }
+
+    @Test
+    void kindsThatBothBlockTheReserveKeepUsingIt() {
+        PoolGate.Lane exports = lane();
+        takesShortTurn(exports);
+        takesShortTurn(imports);
+        fill(imports);
+        end(imports, 500);
+        assertThat(fill(exports)).isOne();
+
+        end(imports, 500);
+
+        assertThat(fill(imports)).isOne();
+    }
+
+    @Test
     void secondSlowKindHoldsTheReserveOnlyUntilAnyImportEnds() {
         PoolGate.Lane exports = lane();
         fill(imports);
