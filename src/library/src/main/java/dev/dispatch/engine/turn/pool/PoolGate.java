@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A turn enters while more than a fifth of the pool is free. That fifth is the share of the application.
  *   <li>If there are several lanes, the last connection of the turns' share is reserved for lanes that have short
  *       turns, or no turn inside. So slow turns cannot starve the other lanes.
- *   <li>A lane that has blocked the reserve yields it if a quick lane has waited lately. The length of a turn cannot tell
- *       the two apart, because a turn may hold its connection throughout, or for one brief query.
+ *   <li>A lane that has blocked the reserve yields it if a quick lane has waited lately. The length of a turn cannot
+ *       tell the two apart, because a turn may hold its connection throughout, or for one brief query.
  *   <li>A slow turn can take the reserve too, because nobody knows its length beforehand. So a lane with short turns
  *       may borrow one connection of the application, if that leaves the application another one.
  *   <li>One turn for every four connections may always be inside, so that a busy application cannot stop all turns.
@@ -135,6 +135,8 @@ public final class PoolGate {
     /** The lane that has taken the reserve, until the gate knows whether that lane blocks it. */
     private @Nullable Lane reserveHolder;
 
+    private long reserveTakenAt;
+
     public PoolGate(ApplicationPool pool, InstantSource clock) {
         this.pool = pool;
         this.clock = clock;
@@ -195,6 +197,7 @@ public final class PoolGate {
         // A cold lane would seem to block the reserve, because the gate still waits for its arrival
         if (expectedUse == share && lane.isWarm) {
             reserveHolder = lane;
+            reserveTakenAt = now;
         }
         return true;
     }
@@ -213,14 +216,18 @@ public final class PoolGate {
     }
 
     private boolean hasQuickLaneWaited(int size, long now) {
-        return lanes.stream()
-                .anyMatch(lane -> Math.abs(now - lane.refusedAt) < YIELD_MILLIS && lane.isQuick(size, now));
+        for (Lane lane : lanes) {
+            if (Math.abs(now - lane.refusedAt) < YIELD_MILLIS && lane.isQuick(size, now)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void watchReserve(int share, long now) {
         if (expectedUse < share) {
             reserveHolder = null;
-        } else if (reserveHolder != null && Math.abs(now - lastEnteredAt) > BLOCKING_MILLIS) {
+        } else if (reserveHolder != null && Math.abs(now - reserveTakenAt) > BLOCKING_MILLIS) {
             reserveHolder.blockedReserveAt = now;
             reserveHolder = null;
         }

@@ -116,6 +116,19 @@ class PoolGateTests {
     }
 
     @Test
+    void frequentCallsDoNotHideThatImportsBlockTheReserve() {
+        PoolSimulation pool = new PoolSimulation(10);
+        pool.start(new PoolSimulation.Load(500, 0, 0), false);
+        pool.run(4_000);
+        pool.start(new PoolSimulation.Load(2, 0, 5), true);
+        PoolSimulation.Turns mails = pool.start(new PoolSimulation.Load(2, 200, 0), false);
+
+        pool.run(15_000);
+
+        assertThat(mails.perSecond()).isGreaterThan(200);
+    }
+
+    @Test
     void kindsThatBothBlockTheReserveKeepUsingIt() {
         PoolGate.Lane exports = lane();
         takesShortTurn(exports);

@@ -27,7 +27,7 @@ public final class PoolSweep {
     public static void main(String[] arguments) {
         System.out.println("| pool | hold, ms | imports/s alone | imports/s | mails/s | mean wait of a call, ms |");
         System.out.println("|---|---|---|---|---|---|");
-        for (Cell cell : measure()) {
+        for (Cell cell : measure(SIZES)) {
             System.out.printf(
                     Locale.ROOT,
                     "| %d | %d | %.2f | %.2f | %.1f | %.0f |%n",
@@ -40,8 +40,8 @@ public final class PoolSweep {
         }
     }
 
-    static List<Cell> measure() {
-        return SIZES.stream()
+    static List<Cell> measure(List<Integer> sizes) {
+        return sizes.stream()
                 .flatMap(size -> HOLD_MILLIS.stream().map(holdMillis -> measure(size, holdMillis)))
                 .toList();
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the gate achieves in each cell of the sweep. {@code bin/measure pool-sweep} prints the cells. */
 class PoolSweepTests {
-    private static final List<Cell> CELLS = PoolSweep.measure();
+    private static final List<Cell> CELLS = PoolSweep.measure(List.of(2, 3, 10, 20));
 
     /** Turns get only one connection of a pool of two, so that pool has no reserve. */
     private static final List<Cell> WITH_RESERVE =
