@@ -167,7 +167,8 @@ class OutcomesTests {
 
     @Test
     void statusTellsAPauseByDispatchFromAPauseByAPerson() {
-        TestWorkers<String> plain = new TestWorkers<>(new Mails()::turn, String.class, START).maxAttempts(2);
+        Worker<String> withoutHandler = (state, turn) -> new Mails().turn(state, turn);
+        TestWorkers<String> plain = new TestWorkers<>(withoutHandler, String.class, START).maxAttempts(2);
         plain.enlist("Ada", "invalid");
         plain.pass(Duration.ZERO);
         plain.pause("Ada");

@@ -12,6 +12,7 @@ import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Slow;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -117,7 +118,7 @@ class PushTests {
         String whole = section(other.subscribe("/topic/heroes?search=part").nextUpdate());
         await().untilAsserted(() -> {
             if (!whole.equals(screen.get())) {
-                screen.set(replaced(screen.get(), parts.nextUpdate()));
+                screen.set(replaced(Objects.requireNonNull(screen.get()), parts.nextUpdate()));
             }
             assertThat(screen).hasValue(whole);
         });

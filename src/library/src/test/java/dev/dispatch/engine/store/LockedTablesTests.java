@@ -28,7 +28,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 @Slow
 class LockedTablesTests {
     private static final String BLOCKED_LOOKUPS =
-            "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock' AND query LIKE '%SELECT digest, kind, expires_at%'";
+            "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock' AND query LIKE '%SELECT digest, kind, expires_at%'";
 
     @ParameterizedTest
     @DatabaseSource({"POSTGRESQL | false", "POSTGRESQL | true"})
@@ -52,7 +52,8 @@ class LockedTablesTests {
                 accounts.send("Bob", new Deposit("payment", 100));
                 accounts.update("Bob", cents -> cents + 1);
             });
-            await().until(() -> new JdbcTemplate(pool).queryForObject(BLOCKED_LOOKUPS, Integer.class) > 0);
+            await().until(() ->
+                    !new JdbcTemplate(pool).queryForList(BLOCKED_LOOKUPS).isEmpty());
             accounts.enlist("Cy", 0L); // returns when the store counts as away
             await().during(Duration.ofMillis(300)).until(() -> !sender.isDone());
             migration.commit();

@@ -91,7 +91,7 @@ final class ElementSuccessors {
     /** Whether an element without a successor may have been changed instead of removed. */
     boolean isDoubtful(int former) {
         String id = ElementPairs.idOf(known.get(former));
-        return id == null || ElementPairs.isPlaceholder(id) ? !unpairedIds.isEmpty() : unpairedIds.contains(id);
+        return (id == null || ElementPairs.isPlaceholder(id)) ? !unpairedIds.isEmpty() : unpairedIds.contains(id);
     }
 
     /** If a status passes to the next step, that step can look like the former one in a new position. */
