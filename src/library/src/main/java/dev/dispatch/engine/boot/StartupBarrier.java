@@ -26,18 +26,21 @@ final class StartupBarrier {
     private final RunningKinds kinds;
     private final Optional<WorkerStore> store;
     private final Optional<MembershipService> membership;
+    private final StartupLog startup;
 
     StartupBarrier(
             Instances instances,
             Drain drain,
             RunningKinds kinds,
             Optional<WorkerStore> store,
-            Optional<MembershipService> membership) {
+            Optional<MembershipService> membership,
+            StartupLog startup) {
         this.instances = instances;
         this.drain = drain;
         this.kinds = kinds;
         this.store = store;
         this.membership = membership;
+        this.startup = startup;
     }
 
     /**
@@ -46,11 +49,16 @@ final class StartupBarrier {
      * @throws StartRefusedException if the application stops meanwhile, or the cluster refuses this instance
      */
     void tryPass() {
+        startup.waitsFor(() -> {
+            String reason = instances.gate().closedReason();
+            return "permission to act" + (reason == null ? "" : ". " + reason);
+        });
         if (!membership.map(each -> each.awaitPermit(PERMIT_TIMEOUT)).orElse(true)) {
             return;
         }
         // Without a permit, the database has never answered. The application then starts without its workers
         if (instances.gate().permit().isGranted()) {
+            startup.waitsFor(() -> "the cluster to give this instance its share of the workers");
             drain.awaitJoined();
             store.ifPresent(this::awaitLoaded);
         }
@@ -71,6 +79,7 @@ final class StartupBarrier {
 
     /** Waits until the rosters are loaded, so that an {@code ApplicationRunner} finds all its workers. */
     private void awaitLoaded(WorkerStore opened) {
+        startup.waitsFor(() -> "the workers to load from the store");
         opened.awaitLoaded();
         // Other instances may still load: all workers after a full stop, or their share of a new kind
         long start = System.nanoTime();

@@ -22,6 +22,7 @@ import dev.dispatch.grid.member.ProcessShutdown;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.worker.Workers;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -67,6 +68,7 @@ final class WorkerEngine
     private final ConfigurableListableBeanFactory application;
     private final EngineContext context;
     private final InstantSource clock = InstantSource.system();
+    private final StartupLog startup = new StartupLog(Duration.ofSeconds(10));
     private final Map<String, KindClient<?>> kinds = new ConcurrentSkipListMap<>();
 
     // Each is empty until the start has come that far. The first two stay empty without a store
@@ -98,6 +100,13 @@ final class WorkerEngine
             throw new StartRefusedException(
                     "Dispatch cannot start again after a stop of its application context; start a new process. Checkpoint and restore is not supported");
         }
+        startup.during(() -> {
+            startStore();
+            ShutdownShield.start(this::startParts);
+        });
+    }
+
+    private void startStore() {
         try {
             // First, because the member finds the others in the store
             openStore(); // on this thread, because it can create beans of the application
@@ -106,7 +115,6 @@ final class WorkerEngine
             ProcessShutdown.refuseStartIfInProgress();
             throw e;
         }
-        ShutdownShield.start(this::startParts);
     }
 
     private void startParts() {
@@ -124,6 +132,7 @@ final class WorkerEngine
         isRunning = true;
         awaitAdmission();
         if (!context.isCallerOnly()) {
+            startup.waitsFor(() -> "the recurring jobs to be enlisted");
             jobs().ifPresent(this::reconcileJobs);
         }
     }
@@ -161,6 +170,11 @@ final class WorkerEngine
     }
 
     private void startMember() {
+        startup.waitsFor(
+                () -> membership.filter(MembershipService::awaitsDatabase).isPresent()
+                        ? "the database, where the instances find each other"
+                        : "this instance to find or form the cluster "
+                                + context.properties().cluster().name());
         context.startMember(
                 kinds.values().stream()
                         .map(client -> KindDirectory.Description.of(client.kind()))
@@ -173,6 +187,7 @@ final class WorkerEngine
     }
 
     private void startKinds() {
+        startup.waitsFor(() -> "the cluster to accept this instance and its kinds");
         // Without turns, the application has its pools to itself
         List<ApplicationPool> pools = context.isCallerOnly() ? List.of() : ApplicationPool.findAll(application);
         runningKinds = Optional.of(new RunningKinds(context, store, pools, clock));
@@ -195,7 +210,7 @@ final class WorkerEngine
         context.start();
         membership.ifPresent(MembershipService::allowResets);
 
-        StartupBarrier barrier = new StartupBarrier(instances(), drain(), runningKinds(), store, membership);
+        StartupBarrier barrier = new StartupBarrier(instances(), drain(), runningKinds(), store, membership, startup);
         startBackground(barrier, overview);
     }
 
@@ -272,7 +287,7 @@ final class WorkerEngine
     /** Runs before the runners of the application, and so keeps them and its readiness waiting until this instance is admitted. */
     @Override
     public void run(ApplicationArguments arguments) {
-        joined.ifPresent(parts -> ShutdownShield.start(parts.barrier()::pass));
+        joined.ifPresent(parts -> startup.during(() -> ShutdownShield.start(parts.barrier()::pass)));
     }
 
     @Override

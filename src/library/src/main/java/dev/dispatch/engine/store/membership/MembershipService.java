@@ -76,6 +76,11 @@ public final class MembershipService implements MemberConfigCustomizer {
         return directory;
     }
 
+    /** Whether the instances find each other in a database that has never answered. */
+    public boolean awaitsDatabase() {
+        return usesDatabaseDiscovery() && heartbeat.secret() == null;
+    }
+
     public CrashCheck crashCheck() {
         return new CrashCheck(heartbeat::hasSeenCrash, heartbeat::wasLastLossAStop);
     }
