@@ -2,7 +2,7 @@
 import { $, reconcile, write } from "./dom.js";
 import { clock, duration, number } from "./texts.js";
 
-const sum = (values) => values.reduce((total, value) => total + value, 0);
+export const sum = (values) => values.reduce((total, value) => total + value, 0);
 const delay = (millis) => (millis ? duration(millis) : "0 ms");
 const CHARTS = [
   { name: "turns", title: "Turns", format: number, headline: sum, period: "in the last hour", unit: "/min" },
@@ -10,7 +10,7 @@ const CHARTS = [
   { name: "latenessMillis", title: "Lateness", format: delay, headline: (values) => Math.max(...values), period: "at most" },
   { name: "backlog", title: "Backlog", format: number, headline: (values) => values.at(-1), period: "overdue now" },
 ];
-const MIN_MINUTES = 5;
+export const MIN_MINUTES = 5;
 
 let minutes, kind;
 /** The index of the minute that all charts point at, or null. */
@@ -36,15 +36,23 @@ function pointAt(index) {
   showCharts(minutes, kind);
 }
 
+/** The path of a bar for each value. The smallest value above zero stays visible. */
+export const barsOf = (values, peak) =>
+  values.map((value, index) => (value ? `M${index + 0.1} 100h.8v${-Math.max(4, (100 * value) / peak)}h-.8z` : ""));
+
+/** The last bar is paler, because its minute is not over. */
+export function drawBars(svg, values) {
+  const bars = barsOf(values, Math.max(...values));
+  svg.setAttribute("viewBox", `0 0 ${values.length} 100`);
+  $(".filling", svg).setAttribute("d", bars.pop());
+  $("path", svg).setAttribute("d", bars.join(""));
+}
+
 function draw(figure, { name, title, format, headline, period, unit = "" }) {
   const values = minutes.map((minute) => minute[name]);
   const last = values.length - 1;
   const peak = Math.max(...values);
-  // The smallest value above zero stays visible
-  const bars = values.map((value, index) => (value ? `M${index + 0.1} 100h.8v${-Math.max(2, (100 * value) / peak)}h-.8z` : ""));
-  $("svg", figure).setAttribute("viewBox", `0 0 ${values.length} 100`);
-  $("path", figure).setAttribute("d", bars.slice(0, last).join(""));
-  $(".filling", figure).setAttribute("d", bars[last]);
+  drawBars($("svg", figure), values);
   $("rect", figure).setAttribute("x", cursor ?? -2);
 
   const index = cursor ?? last;

@@ -1,17 +1,16 @@
-// The first page: the kinds with their counts, and the instances with buttons to drain and resume them
+// The first page: the kinds with their activity and counts, and the instances with buttons to drain and resume them
 import { report } from "./actions.js";
+import { minutesToShow, showActivity } from "./activity.js";
 import { kindUrl, post } from "./api.js";
+import { sum } from "./charts.js";
 import { $, $$, reconcile, write } from "./dom.js";
-import { TONES, ago, canHave, capital, count, duration, hasMail, number, workersWith } from "./texts.js";
-
-const SHOW_LEFT_MILLIS = 60_000;
-
-/** When this page has last seen each instance, by its name. */
-const seenAt = new Map();
+import { TONES, ago, canHave, capital, clock, count, duration, hasMail, number, workersWith } from "./texts.js";
 
 export function showKinds(kinds) {
   $("#overview").hidden = false;
   $("#overview").classList.toggle("without-mail", !kinds.some(hasMail));
+  const minutes = minutesToShow(kinds);
+  write($("#period"), `Last ${minutes} minutes`);
   reconcile($("#overview tbody"), kinds, (row, kind) => {
     $("a", row).href = kindUrl(kind.name);
     write($("a", row), kind.name);
@@ -26,6 +25,8 @@ export function showKinds(kinds) {
       write(link, text, workers && TONES[status]);
     }
     showMail(row, kind);
+    // During a deploy, an instance of an earlier version can answer
+    if (kind.recent) showActivity(row, kind.recent, minutes);
   });
 }
 
@@ -42,33 +43,46 @@ function showMail(row, kind) {
   write($(".waiting small", row), kind.oldestMessageAt ? `oldest sent ${ago(kind.oldestMessageAt)}` : "");
 }
 
-/** On each page: why this instance may not act, which instances have left, and which cannot use the store. */
+/** On each page: why this instance may not act, and which instances cannot use the store. */
 export function showWarnings({ instances, warning }) {
   write($("#alone"), warning ?? "", "warning");
-  const now = performance.now();
-  instances.forEach(({ name }) => seenAt.set(name, now));
-  const left = [...seenAt].filter(([, at]) => at < now && now - at < SHOW_LEFT_MILLIS);
-  write($("#left"), left.map(([name]) => `${name} has left the cluster.`).join("\n"), "warning");
   const outages = new Set(instances.map(({ store }) => store?.outage).filter(Boolean));
   const names = (outage) => instances.filter(({ store }) => store?.outage === outage).map(({ name }) => name).join(", ");
   write($("#store-away"), [...outages].map((outage) => `${names(outage)}: ${outage}`).join("\n"), "failure");
 }
 
-export function showInstances({ instances, others, store }, refresh) {
+/** On each page: the latest loss, or else the latest graceful stop. With the kinds, it also says whether the others keep up. */
+export function showDepartures({ instances, departures = [] }, kinds) {
+  const latest = departures.find(({ lost }) => lost) ?? departures[0];
+  if (!latest) return write($("#left"), "");
+  const isBack = instances.some(({ name }) => name === latest.name);
+  const overdue = kinds && sum(kinds.map((kind) => kind.overdue));
+  const sentences = [
+    `${latest.name} ${latest.lost ? "was lost" : "left the cluster"} at ${clock(latest.at, "medium")}${isBack ? ", and is back" : ""}.`,
+    `The cluster now has ${count(instances.length, "instance")}.`,
+    kinds && `${overdue ? count(overdue, "worker") : "No worker"} ${overdue > 1 ? "are" : "is"} overdue.`,
+  ];
+  write($("#left"), sentences.filter(Boolean).join(" "), (overdue || (latest.lost && !isBack)) && "warning");
+}
+
+export function showInstances({ instances, others, departures = [], store }, refresh) {
   $("#instances").hidden = false;
   write($("#store"), store ? `Store: ${store}` : "No store: the workers end with the last instance.");
-  const all = [...instances, ...others].map((each) => ({ ...each, label: each.name ?? each.host, name: each.id ?? each.address }));
+  // The store still lists a crashed instance for a while. An instance that has written there since its loss is alive
+  const outside = others.filter(({ address, seenAt }) => !departures.some((each) => each.address === address && Date.parse(each.at) >= Date.parse(seenAt)));
+  const all = [...instances, ...outside, ...departures].map((each) => ({ ...each, label: each.name ?? each.host, name: each.id ?? each.address + (each.at ?? "") }));
   reconcile($("#instances tbody"), all, (row, instance) => {
     const cell = (selector, text, tone, note) => {
       write($(selector, row).firstChild, text, tone);
       write($(selector, row).lastChild, note ?? "");
     };
-    const { id, host, address, label: name, self, state, share, version, dispatchVersion, mayAct, trouble } = instance;
+    const { id, host, address, label: name, self, state, share, version, dispatchVersion, mayAct, trouble, at } = instance;
+    row.classList.toggle("departed", Boolean(at));
     cell("th", name, null, [!name.startsWith(host) && host, address, self && "this instance"].filter(Boolean).join(" · "));
     cell(".condition", ...condition(instance));
     cell(".version", version ?? "–", null, dispatchVersion && `Dispatch ${dispatchVersion}`);
     cell(".store", ...saving(instance.store));
-    cell(".may-act", ...(mayAct === null ? ["Unknown"] : mayAct ? ["Yes", "success"] : ["No", "failure", trouble]));
+    cell(".may-act", ...(at ? ["–"] : mayAct === null ? ["Unknown"] : mayAct ? ["Yes", "success"] : ["No", "failure", trouble]));
     $("meter", row).hidden = !id;
     $("meter", row).value = share ?? 0;
     write($(".share span", row), id ? `${Math.round(share * 100)}%` : "–");
@@ -86,7 +100,8 @@ export function showInstances({ instances, others, store }, refresh) {
   });
 }
 
-function condition({ id, state, callerOnly, answers, startedAt, seenAt }) {
+function condition({ id, state, callerOnly, answers, startedAt, seenAt, at, lost }) {
+  if (at) return [lost ? "Lost" : "Left", lost && "failure", `at ${clock(at, "medium")}, ${ago(at)}`];
   if (!id) return ["Outside this cluster", "failure", `Split off, crashed or starting; seen ${ago(seenAt)}`];
   const started = startedAt && `started ${ago(startedAt)}`;
   if (!answers) return ["Does not answer", "failure", started];

@@ -20,7 +20,7 @@ const since = (instant) => now() - Date.parse(instant);
 
 export const time = (instant) => new Date(instant).toLocaleString("en", { dateStyle: "medium", timeStyle: "long", hourCycle: "h23" });
 
-export const clock = (instant) => new Date(instant).toLocaleTimeString("en", { timeStyle: "short", hourCycle: "h23" });
+export const clock = (instant, timeStyle = "short") => new Date(instant).toLocaleTimeString("en", { timeStyle, hourCycle: "h23" });
 
 export const ago = (instant) => `${roughly(since(instant))} ago`;
 
@@ -60,7 +60,7 @@ export const TONES = {
 };
 
 /** The text and tone of an end. Earlier versions have not stored how a worker ended. */
-export const end = ({ how }) => [capital(how ?? "ended"), TONES[how]];
+export const end = ({ how, byGiveUpHandler }) => (byGiveUpHandler ? ["Gave up", "failure"] : [capital(how ?? "ended"), TONES[how]]);
 
 export const retention = ({ keepEndedMillis }) =>
   keepEndedMillis ? `Ended workers stay findable for up to ${duration(keepEndedMillis)}.` : "This kind keeps no ended workers.";
@@ -84,10 +84,13 @@ export function nextTurn({ runningSince, receiving, paused, gaveUp, nextTurnAt, 
   return { text: fromNow(nextTurnAt), note };
 }
 
-export function lastOutcome({ lastOutcome, failures }) {
-  if (!lastOutcome) return "No turn has ended yet";
+/** The text and tone of the last outcome. */
+export function lastOutcome({ lastOutcome, failures, ended }) {
+  if (ended?.byGiveUpHandler) return ["Gave up, and its handler finished the worker", "failure"];
+  if (!lastOutcome) return ["No turn has ended yet"];
   const took = duration(lastOutcome.durationMillis);
-  return lastOutcome.succeeded ? `Succeeded in ${took}` : `Failed after ${took} (${failures ? `attempt ${number(failures)}` : "gave up"})`;
+  if (lastOutcome.succeeded) return [`Succeeded in ${took}`, "success"];
+  return [`Failed after ${took} (${failures ? `attempt ${number(failures)}` : "gave up"})`, "failure"];
 }
 
 /** A state in one line, without the punctuation of its outer object. */

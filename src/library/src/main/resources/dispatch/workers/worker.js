@@ -76,7 +76,7 @@ function showDetails(kind, worker) {
   write($("#schedule"), worker.job?.schedule ?? worker.schedule ?? "");
   showNext($("#receiving"), receiving && worker);
   showNext($("#next-turn"), !ended && (receiving ? { ...worker, runningSince: null } : worker));
-  write($("#last-outcome"), lastOutcome(worker), worker.lastOutcome && (worker.lastOutcome.succeeded ? "success" : "failure"));
+  write($("#last-outcome"), ...lastOutcome(worker));
   write($("#turns").previousElementSibling, kind.recurring ? "Has taken" : "Completed"); // a job also counts the turns that gave up
   write($("#turns"), count(worker.turns, "turn"));
   const { instance, host } = worker;

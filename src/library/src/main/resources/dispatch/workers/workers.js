@@ -2,7 +2,7 @@
 import { base, get, kindUrl } from "./api.js";
 import { $, reconcile, write } from "./dom.js";
 import { kindPage } from "./kind.js";
-import { showInstances, showKinds, showWarnings } from "./overview.js";
+import { showDepartures, showInstances, showKinds, showWarnings } from "./overview.js";
 import { number } from "./texts.js";
 import { showWaiting } from "./waiting.js";
 import { workerPage } from "./worker.js";
@@ -20,6 +20,7 @@ const workerName = kindName && (nameInPath || new URLSearchParams(location.searc
 const loadPage = workerName ? workerPage(kindName, workerName, refresh) : kindName && kindPage(kindName, refresh);
 let kinds, timer, answeredAt;
 let latest = 0;
+let lastMillis = 0;
 
 async function load() {
   // First: without an active instance, the other calls fail
@@ -30,6 +31,7 @@ async function load() {
   const wasMissing = kinds && kindName && !find();
   // The page of a worker shows no counts, and a search that is being typed needs no new ones
   if (!workerName || !find() || find().missingAt.length) kinds = await get("workers", REFRESH_MILLIS / 2);
+  showDepartures(instances, workerName ? null : kinds);
   if (!kindName) return () => showKinds(kinds);
   const kind = find();
   if (kind && wasMissing) write($("#missing"), ""); // an instance of the former version has answered before
@@ -59,7 +61,10 @@ async function poll(maxPauseMillis) {
     const age = answeredAt ? ` This page shows the data of ${answeredAt.toLocaleTimeString("en", { hourCycle: "h23" })}.` : "";
     showConnection("lost", problem.status === 401 ? "Logged out" : "Reconnecting…", problem.message + age);
   }
-  const pause = Math.min(Math.max(REFRESH_MILLIS, PAUSE_FACTOR * (performance.now() - start)), maxPauseMillis);
+  // One slow answer does not count, or the page would stand still after each failover
+  const millis = performance.now() - start;
+  const pause = Math.min(Math.max(REFRESH_MILLIS, PAUSE_FACTOR * Math.min(millis, lastMillis)), maxPauseMillis);
+  lastMillis = millis;
   if (request === latest) timer = setTimeout(() => poll(MAX_REFRESH_MILLIS), pause);
 }
 
@@ -86,5 +91,5 @@ function showNavigation() {
 document.addEventListener("visibilitychange", refresh);
 $("#home").ariaCurrent = kindName ? null : "page";
 write($("#title"), workerName || kindName || "Workers");
-document.title = [workerName, kindName, "Workers"].filter(Boolean).join(" · ");
+document.title = [workerName, kindName, $("#application").textContent, "Dispatch"].filter(Boolean).join(" · ");
 refresh();

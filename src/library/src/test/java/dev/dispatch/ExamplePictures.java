@@ -17,11 +17,14 @@ public final class ExamplePictures {
     private static final Pattern KILL = Pattern.compile("kill -9 (\\d+)");
 
     /** The charts have a bar for each minute. */
-    private static final Duration FILL_CHARTS = Duration.ofMinutes(3);
+    private static final Duration FILL_CHARTS = Duration.ofSeconds(150);
+
+    /** After this time, the rates count only turns since the kill. */
+    private static final Duration RENEW_RATES = Duration.ofSeconds(20);
 
     private ExamplePictures() {}
 
-    /** Takes the name of the example, and the file for the picture. */
+    /** Takes the name of the example, and the folder for the pictures. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         ProcessBuilder command = new ProcessBuilder("bin/example", arguments[0]).redirectErrorStream(true);
         command.environment().put("PORT", String.valueOf(PORT));
@@ -29,11 +32,14 @@ public final class ExamplePictures {
         try (Browser browser = Browser.open(PORT)) {
             ProcessHandle third = awaitThirdInstance(script);
             if (arguments[0].equals("billing")) {
-                showConsole(browser);
+                showKind(browser);
+                Files.write(Path.of(arguments[1], "workers.png"), browser.picture("light"));
+                showOverviewAfterKill(browser, third);
+                Files.write(Path.of(arguments[1], "overview.png"), browser.picture("light"));
             } else {
                 showSitesAfterKill(browser, third);
+                Files.write(Path.of(arguments[1], "page.png"), browser.picture("light"));
             }
-            Files.write(Path.of(arguments[1]), browser.picture("light"));
         } finally {
             script.toHandle().destroy(); // keeps the pipe open, unlike Process.destroy
             script.waitFor();
@@ -53,11 +59,18 @@ public final class ExamplePictures {
         throw new IllegalStateException("The example did not start");
     }
 
-    private static void showConsole(Browser browser) {
+    private static void showKind(Browser browser) {
         await().forever().pollDelay(FILL_CHARTS).until(() -> true);
-        browser.resize(1200, 760);
+        browser.resize(1200, 780);
         browser.visit("/dispatch/workers/subscriptions");
         browser.awaitText("tbody", "Alice");
+    }
+
+    private static void showOverviewAfterKill(Browser browser, ProcessHandle third) {
+        browser.show("/dispatch");
+        third.destroyForcibly();
+        await().forever().pollDelay(RENEW_RATES).until(() -> true);
+        browser.awaitText("#left", "No worker is overdue");
     }
 
     private static void showSitesAfterKill(Browser browser, ProcessHandle third) {

@@ -220,7 +220,7 @@ public class Instances {
     }
 
     /** The latest status of a member that is in the cluster, or was within the last minute. */
-    Optional<Instance> status(UUID id) {
+    public Optional<Instance> status(UUID id) {
         return Optional.ofNullable(statuses.get(id));
     }
 

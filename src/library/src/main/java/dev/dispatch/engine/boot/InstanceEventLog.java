@@ -1,7 +1,5 @@
 package dev.dispatch.engine.boot;
 
-import dev.dispatch.grid.cluster.InstanceEvent.Left;
-import dev.dispatch.grid.cluster.InstanceEvent.Lost;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.worker.Workers;
 import org.slf4j.Logger;
@@ -14,16 +12,6 @@ import org.springframework.context.event.EventListener;
 /** Tells the application what happens to its instance. */
 record InstanceEventLog(ApplicationEventPublisher application) {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
-
-    @EventListener
-    void log(Left event) {
-        log.info("{} left; its workers have moved to the other instances", event.name());
-    }
-
-    @EventListener
-    void log(Lost event) {
-        log.warn("Lost {}; the instances that go on take over its workers", event.name());
-    }
 
     @EventListener
     void end(StartRefusedException event) {

@@ -53,6 +53,7 @@ class WorkersWebConfiguration {
     RouterFunction<?> dispatchWorkersRoutes(Environment settings, WorkerEngine engine, ApplicationRoutes own) {
         ConsoleRoutes console = new ConsoleRoutes(
                 path(settings),
+                settings.getProperty("spring.application.name", ""),
                 access(settings),
                 traceUrl(settings),
                 new KindLookup(

@@ -39,10 +39,12 @@ import org.springframework.web.util.HtmlUtils;
  * {@link ConsoleAccess}. Routes and JSON bypass the application's component scan, controller advice, message converters and error pages.
  *
  * @param root the path of the console, without a slash at its end
+ * @param application its name; empty if it has none
  * @param traceUrl the address of a trace, with {@link #TRACE_ID}; null if none is configured
  */
 public record ConsoleRoutes(
         String root,
+        String application,
         ConsoleAccess access,
         @Nullable String traceUrl,
         KindLookup kinds,
@@ -66,7 +68,8 @@ public record ConsoleRoutes(
         String kind = api + "/{kind}";
         return RouterFunctions.route()
                 .route(GET(root).or(GET(root + "/")).or(GET(root + "/workers/**")), this::page)
-                .GET(root + "/files/workers/{file:[a-z]+\\.(?:css|js|svg)}", ConsoleRoutes::file)
+                .GET(root + "/files/workers/{file:[a-z]+\\.(?:css|js|svg)}", request -> file(request, "workers"))
+                .GET(root + "/files/{file:colours\\.css|logo\\.svg|skyline\\.svg}", request -> file(request, "static"))
                 .GET(root + "/api/instances", instancesApi::list)
                 .GET(root + "/api/centers", instancesApi::listAsCenters)
                 .POST(
@@ -129,7 +132,8 @@ public record ConsoleRoutes(
                 .getContentAsString(UTF_8)
                 .replace("{base}", "../".repeat(StringUtils.countOccurrencesOf(path, "/") - 1) + root.substring(1))
                 .replace("{csrfHeader}", csrf(request, "headerName"))
-                .replace("{csrfToken}", csrf(request, "token"));
+                .replace("{csrfToken}", csrf(request, "token"))
+                .replace("{application}", HtmlUtils.htmlEscape(application));
         return answer(HttpStatus.OK, MediaType.TEXT_HTML, page.getBytes(UTF_8));
     }
 
@@ -141,8 +145,8 @@ public record ConsoleRoutes(
                 .orElse("");
     }
 
-    private static ServerResponse file(ServerRequest request) throws IOException {
-        ClassPathResource file = new ClassPathResource("dispatch/workers/" + request.pathVariable("file"));
+    private static ServerResponse file(ServerRequest request, String folder) throws IOException {
+        ClassPathResource file = new ClassPathResource("dispatch/" + folder + "/" + request.pathVariable("file"));
         MediaType type = MediaTypeFactory.getMediaType(file).orElseThrow();
         return file.exists() ? answer(HttpStatus.OK, type, file.getContentAsByteArray()) : noRoute(request);
     }

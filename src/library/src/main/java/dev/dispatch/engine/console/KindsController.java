@@ -44,7 +44,22 @@ record KindsController(KindLookup kinds) {
             @Nullable Instant oldestMessageAt,
             long deadLetters,
             boolean receives,
-            boolean recurring) {}
+            boolean recurring,
+            RecentActivity recent) {}
+
+    /** The counts of each of the last minutes, the oldest first. The last minute is counted {@code until} now. */
+    record RecentActivity(Instant until, List<Long> turns, List<Long> failures) {
+        private static final int MINUTES = 15;
+
+        static RecentActivity of(Collection<RosterOverview> rosters, long now) {
+            List<Activity.Minute> hour = RosterOverview.minutes(rosters, now);
+            List<Activity.Minute> last = hour.subList(hour.size() - MINUTES, hour.size());
+            return new RecentActivity(
+                    Instant.ofEpochMilli(now),
+                    last.stream().map(Activity.Minute::turns).toList(),
+                    last.stream().map(Activity.Minute::failures).toList());
+        }
+    }
 
     record SurveyResource(List<Activity.Minute> minutes, List<Cause> causes) {
         record Cause(String cause, long workers, String message, String worker, Instant since, Instant lastAt) {
@@ -66,7 +81,8 @@ record KindsController(KindLookup kinds) {
     }
 
     private KindResource count(KindClient<?> client) {
-        Map<Integer, RosterOverview> byKey = survey(client, System.currentTimeMillis());
+        long now = System.currentTimeMillis();
+        Map<Integer, RosterOverview> byKey = survey(client, now);
         Collection<RosterOverview> rosters = byKey.values();
         Map<Integer, String> stranded = kinds.stranded().apply(client.kind().name());
         WorkerSettings settings = client.kind().settings();
@@ -90,7 +106,8 @@ record KindsController(KindLookup kinds) {
                 mail.waiting() == 0 ? null : Instant.ofEpochMilli(mail.oldestSentAt()),
                 mail.deadLetters(),
                 client.kind().receives(),
-                client.kind().isRecurring());
+                client.kind().isRecurring(),
+                RecentActivity.of(rosters, now));
     }
 
     ServerResponse find(ServerRequest request) {

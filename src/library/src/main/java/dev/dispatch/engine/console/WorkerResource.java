@@ -46,8 +46,13 @@ record WorkerResource(
 
     record Failure(Instant at, String message, String cause) {}
 
-    /** {@code how} is null in a row of an earlier version. */
-    record End(Instant at, @Nullable String how) {}
+    /**
+     * The end of a worker.
+     *
+     * @param how null in a row of an earlier version
+     * @param byGiveUpHandler whether the handler has finished the worker, after its turn had used up its attempts
+     */
+    record End(Instant at, @Nullable String how, boolean byGiveUpHandler) {}
 
     /** {@code schedule} is in words, or says why this instance does not know it. */
     record Job(String schedule, long timeoutMillis) {
@@ -97,13 +102,32 @@ record WorkerResource(
                                 Instant.ofEpochMilli(failure.at()), failure.message(), KindLookup.id(failure.cause())),
                 host,
                 worker.turns(),
-                worker.isAlive() ? null : new End(Instant.ofEpochMilli(worker.endedAt()), how),
+                worker.isAlive()
+                        ? null
+                        : new End(Instant.ofEpochMilli(worker.endedAt()), how, isFinishedByHandler(entry.history())),
                 worker.isAlive() && entry.hasGivenUp(),
                 messages,
                 attempt == null || attempt.message() == null
                         ? null
                         : attempt.message().message().type(),
                 job);
+    }
+
+    /**
+     * The last failure would not tell, because it also says "Gave up" after a pause, a resume and a success. A line of the
+     * history says so only if the handler runs next. A crash or a message can come between the two.
+     */
+    private static boolean isFinishedByHandler(@Nullable History last) {
+        return last != null
+                && last.outcome() == History.Outcome.FINISHED
+                && last.message() == null // else a message has finished the worker
+                && History.lines(last.earlier())
+                        .filter(line ->
+                                line.outcome() == History.Outcome.FAILED || line.outcome() == History.Outcome.COMPLETED)
+                        .findFirst()
+                        .map(History::message)
+                        .filter(message -> message.startsWith(WorkerEntry.Failure.GAVE_UP))
+                        .isPresent();
     }
 
     /** Prefers the duration in the history, because the one in the entry may be that of a later message. */

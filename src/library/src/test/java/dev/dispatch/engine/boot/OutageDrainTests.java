@@ -54,7 +54,7 @@ class OutageDrainTests {
                 true,
                 null,
                 new Overview.StoreLag(true, 0, 0, 0, null, outageOfOther, false));
-        when(overview.read()).thenReturn(new Overview.View(List.of(other), null, null, List.of()));
+        when(overview.read()).thenReturn(new Overview.View(List.of(other), null, null, List.of(), List.of()));
         when(store.outage()).thenReturn("away");
         return new OutageDrain(store, overview, heap, drain, minimum, () -> TimeUnit.SECONDS.toNanos(seconds));
     }

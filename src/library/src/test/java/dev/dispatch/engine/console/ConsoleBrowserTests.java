@@ -16,7 +16,10 @@ import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
 import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.GiveUpHandler;
+import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Workers;
 import java.io.IOException;
 import java.net.URI;
@@ -28,6 +31,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,6 +45,7 @@ import org.openqa.selenium.Keys;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.HttpHeaders;
+import org.springframework.util.Assert;
 
 /** The console of an application's workers in a real browser, behind the application's login. */
 @Slow
@@ -51,8 +57,31 @@ class ConsoleBrowserTests {
     /** The first number that JavaScript rounds. */
     private static final long HUGE = 9_007_199_254_740_993L;
 
-    private final ConfigurableApplicationContext application =
-            DeviceApplication.start("--dispatch.workers.devices.retry-after=1h", Wallets.ARGUMENT);
+    /** The first attempt of each parcel fails. So does the handler of an anonymous parcel, which then pauses. */
+    @Kind("parcels")
+    static class Parcels implements GiveUpHandler<String> {
+        private final Set<String> tried = ConcurrentHashMap.newKeySet();
+
+        @Override
+        public String turn(String state, Turn turn) {
+            Assert.state(!tried.add(turn.name()), "Nobody is at home");
+            turn.finish();
+            return "delivered";
+        }
+
+        @Override
+        public String giveUp(String state, String failure, Turn turn) {
+            Assert.state(!state.equals("anonymous"), "The sender is unknown");
+            turn.finish();
+            return "returned";
+        }
+    }
+
+    private final ConfigurableApplicationContext application = DeviceApplication.start(
+            "--dispatch.workers.devices.retry-after=1h",
+            "--dispatch.workers.parcels.max-attempts=1",
+            "--spring.application.name=<b>shop</b>",
+            Wallets.ARGUMENT + "," + Parcels.class.getName());
     private final Workers<Device> devices = DeviceApplication.workers(application, "devices");
 
     @BeforeEach
@@ -97,7 +126,51 @@ class ConsoleBrowserTests {
 
             String name = others.self().name();
             var unused = SpringApplication.exit(other);
-            browser.awaitText("#left", name + " has left the cluster.");
+            browser.show(CONSOLE).awaitText("#left", name + " left the cluster at ");
+            browser.awaitText("#left", " overdue.");
+            browser.awaitText(".departed .condition", "Left");
+        }
+    }
+
+    @Test
+    void overviewNamesTheApplicationAndShowsTheActivityOfEachKind() {
+        devices.enlist("Ada", BROKEN);
+        try (Browser browser = open("")) {
+            browser.awaitText("header", "Dispatch <b>shop</b>");
+            browser.awaitText("[data-name=devices] .rate", "/s");
+            browser.find("[data-name=devices] .failed[d^=M]");
+
+            Object rates = browser.run("""
+                    const script = document.querySelector("script[type=module]").src;
+                    const at = (second, ...turns) => ({ until: new Date(second * 1000).toISOString(), turns, failures: [0, 0] });
+                    return import(new URL("activity.js", script)).then(({ rates }) => ({
+                      first: rates(at(80, 999, 40), [])[0],
+                      firstEarlyInAMinute: rates(at(61, 180, 3), [])[0],
+                      acrossMinutes: rates(at(65, 120, 20), [at(45, 0, 0), at(55, 0, 100), at(63, 120, 1)])[0],
+                      afterLostCounts: rates(at(90, 0, 5), [at(80, 0, 50)])[0],
+                    }));
+                    """);
+
+            assertThat(rates)
+                    .isEqualTo(
+                            Map.of("first", 2L, "firstEarlyInAMinute", 3L, "acrossMinutes", 4L, "afterLostCounts", 0L));
+        }
+    }
+
+    @Test
+    void endedWorkerHasGivenUpOnlyIfItsHandlerFinishedIt() {
+        Workers<String> parcels = DeviceApplication.workers(application, "parcels");
+        parcels.enlist(Map.of("Ada", "signed", "Bob", "anonymous"));
+        await().until(() -> parcels.find("Bob").orElseThrow().gaveUp());
+        parcels.resume("Bob");
+        await().until(() -> parcels.stream().findAny().isEmpty());
+
+        try (Browser browser = open("/workers/parcels?status=ended")) {
+            browser.awaitText("[data-name=Bob] .how", "Finished");
+            browser.awaitText("[data-name=Ada] .how", "Gave up");
+            browser.click("[data-name=Ada] a");
+            browser.awaitText("#status", "Gave up");
+            browser.awaitText("#last-outcome", "Gave up");
         }
     }
 

@@ -34,6 +34,7 @@ import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.util.UriUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The API of an application's workers. Its calls skip the application's security filters. */
 @Slow
@@ -78,15 +79,28 @@ class WorkersWebTests {
         devices.enlist("Cid", BROKEN);
         devices.pause("Bob");
 
-        await().untilAsserted(() -> assertThat(call("GET", API)).bodyJson().isStrictlyEqualTo("""
+        await().untilAsserted(() ->
+                assertThat(kindsWithoutActivity()).isEqualTo(JsonMapper.shared().readTree("""
                 [{"name": "devices", "workers": 3, "failing": 1, "paused": 1, "timeoutMillis": 60000,
                   "running": 0, "overdue": 0, "keepEndedMillis": 604800000, "missingAt": [], "stranded": 0,
                   "gaveUp": 0, "messages": 0, "oldestMessageAt": null, "deadLetters": 0, "receives": false, "recurring": false},
                  {"name": "reports", "workers": 0, "failing": 0, "paused": 0, "timeoutMillis": 100,
                   "running": 0, "overdue": 0, "keepEndedMillis": 604800000, "missingAt": [], "stranded": 0,
-                  "gaveUp": 0, "messages": 0, "oldestMessageAt": null, "deadLetters": 0, "receives": false, "recurring": false}]"""));
+                  "gaveUp": 0, "messages": 0, "oldestMessageAt": null, "deadLetters": 0, "receives": false, "recurring": false}]""")));
+        for (String counts : List.of("turns", "failures")) {
+            await().untilAsserted(
+                            () -> assertThat(get(API).at("/0/recent/" + counts).values())
+                                    .hasSize(15)
+                                    .anyMatch(minute -> minute.longValue() > 0));
+        }
         assertThat(get(DEVICES + "?sort=failures,desc").at("/content/0/name").stringValue())
                 .isEqualTo("Cid");
+    }
+
+    private JsonNode kindsWithoutActivity() {
+        JsonNode kinds = get(API);
+        kinds.forEach(kind -> ((ObjectNode) kind).remove("recent"));
+        return kinds;
     }
 
     @Test

@@ -21,6 +21,7 @@ import dev.dispatch.grid.member.PeerQuery;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,12 +48,14 @@ public final class Overview {
      *
      * @param warning says if it misses the others, or may not act
      * @param store where the workers are kept
+     * @param departures those of the last minutes, the latest first
      */
     public record View(
             List<ClusterInstance> instances,
             @Nullable String warning,
             @Nullable String store,
-            List<OutsideInstance> others) {}
+            List<OutsideInstance> others,
+            List<Departure> departures) {}
 
     /**
      * An instance of this cluster.
@@ -80,6 +83,14 @@ public final class Overview {
 
     /** An instance that has a row in the database, but is not in this cluster. Its address is null until it listens. */
     public record OutsideInstance(String host, @Nullable String address, Instant seenAt, boolean mayAct) {}
+
+    /**
+     * An instance that has gone from this cluster. It may have come back since.
+     *
+     * @param at when this instance noticed
+     * @param lost false after a graceful shutdown
+     */
+    public record Departure(String name, String host, String address, Instant at, boolean lost) {}
 
     /** A snapshot of a {@link CommitStatus}. */
     public record StoreLag(
@@ -115,8 +126,9 @@ public final class Overview {
     private final AloneCheck alone;
     private final Optional<WorkerStore> store;
     private final Optional<DatabaseDirectory> directory;
+    private final Departures departures;
 
-    /** Answers other instances from now on. */
+    /** Answers other instances, and notes their departures, from now on. */
     public Overview(
             HazelcastInstance hazelcast,
             Instances instances,
@@ -130,6 +142,8 @@ public final class Overview {
         this.alone = alone;
         this.store = store;
         this.directory = directory;
+        this.departures = new Departures(instances, InstantSource.system());
+        cluster.addMembershipListener(departures);
         this.query = new PeerQuery<>(hazelcast, TIMEOUT);
         PeerQuery.answer(hazelcast.getUserContext(), DescribeInstance.class, question -> answer());
     }
@@ -170,7 +184,8 @@ public final class Overview {
                                 .filter(row -> !instances.processes().contains(row.process()))
                                 // Only one side may act, also before the database has recorded the loss of the other
                                 .map(row -> describe(row, !permit.isGranted() && own.isListed(row.process()))))
-                        .toList());
+                        .toList(),
+                departures.recent());
     }
 
     /** Says why this instance may not act, or else that it lacks memory or misses the others; null if all is well. Asks no other instance. */
@@ -233,7 +248,7 @@ public final class Overview {
                 mayAct);
     }
 
-    private static String text(InetSocketAddress address) {
+    static String text(InetSocketAddress address) {
         String ip = address.getAddress().getHostAddress();
         return (ip.contains(":") ? "[" + ip + "]" : ip) + ":" + address.getPort();
     }
