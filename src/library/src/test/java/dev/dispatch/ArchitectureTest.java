@@ -1,9 +1,11 @@
 package dev.dispatch;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -16,6 +18,8 @@ import dev.dispatch.worker.TestWorkers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -96,6 +100,32 @@ class ArchitectureTest {
             .doNotHaveSimpleName("package-info")
             .should()
             .bePublic();
+
+    /** A reader can then begin at the bottom. A nested class counts as part of its file. */
+    @ArchTest
+    static void cyclesInTheModelAreSmall(JavaClasses classes) {
+        Map<Class<?>, Set<Class<?>>> reachable = new HashMap<>();
+        var isInModel = resideInAPackage("dev.dispatch.engine.model..");
+        for (JavaClass type : classes.that(isInModel)) {
+            Set<Class<?>> targets = reachable.computeIfAbsent(type.reflect().getNestHost(), any -> new HashSet<>());
+            type.getDirectDependenciesFromSelf().stream()
+                    .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+                    .filter(isInModel)
+                    .forEach(target -> targets.add(target.reflect().getNestHost()));
+        }
+        // Warshall's algorithm for the transitive closure
+        reachable.forEach((via, further) -> reachable.values().stream()
+                .filter(targets -> targets.contains(via))
+                .forEach(targets -> targets.addAll(further)));
+
+        assertThat(reachable)
+                .isNotEmpty()
+                .allSatisfy((type, targets) -> assertThat(targets)
+                        .as("the cycle of %s", type.getSimpleName())
+                        .filteredOn(target ->
+                                reachable.getOrDefault(target, Set.of()).contains(type))
+                        .hasSizeLessThanOrEqualTo(8));
+    }
 
     @ArchTest
     static void dependenciesPointOneWay(JavaClasses classes) {

@@ -96,7 +96,7 @@ final class SaveChecker {
         for (String name : world.names()) {
             WorkerSnapshot worker = world.find(name);
             WorkerSnapshot row = world.database.rows.worker(name);
-            if (!isSaved(worker, row, WorkerRoster.SAVE_PERIOD_MILLIS + world.scenario.skewMillis())) {
+            if (!isSaved(worker, row, SaveLog.SAVE_PERIOD_MILLIS + world.scenario.skewMillis())) {
                 return describe(worker) + " is stored as " + describe(row);
             }
         }

@@ -5,10 +5,10 @@ import dev.dispatch.engine.cluster.HeapBudget;
 import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.RosterNews;
 import dev.dispatch.engine.model.WorkerEntry;
-import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
@@ -166,7 +166,7 @@ public class KindClient<S> implements OutboxRelay.Kind {
     }
 
     /** See {@link StateUpdater#edit}. */
-    public WorkerRoster.UpdateResult edit(WorkerSnapshot worker, byte[] json) {
+    public CallHandler.UpdateResult edit(WorkerSnapshot worker, byte[] json) {
         return workers.updater.edit(worker, json);
     }
 

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.RosterAccess;
@@ -126,19 +126,19 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public boolean run(String name) {
         rollbacks.check("run");
-        return steer(name, WorkerRoster.Control.RUN);
+        return steer(name, CallHandler.Control.RUN);
     }
 
     @Override
     public boolean pause(String name) {
         rollbacks.check("pause");
-        return steer(name, WorkerRoster.Control.PAUSE);
+        return steer(name, CallHandler.Control.PAUSE);
     }
 
     @Override
     public boolean resume(String name) {
         rollbacks.check("resume");
-        return steer(name, WorkerRoster.Control.RESUME);
+        return steer(name, CallHandler.Control.RESUME);
     }
 
     @Override
@@ -147,7 +147,7 @@ public class KindWorkers<S> implements Workers<S> {
         return rosters.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0;
     }
 
-    private boolean steer(String name, WorkerRoster.Control steering) {
+    private boolean steer(String name, CallHandler.Control steering) {
         return rosters.change(
                         named(name),
                         part -> new WorkerCommand.ControlWorkers(UUID.randomUUID(), part, steering, clock.millis()))

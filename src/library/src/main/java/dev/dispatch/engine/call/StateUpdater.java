@@ -2,9 +2,9 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerEntry.Deadline;
-import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.state.StateCodec.Decoded;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -90,15 +90,15 @@ final class StateUpdater<S> {
         betweenTurns(name, worker -> {
             if (worker == null) {
                 return enlister.enlist(Map.of(name, state)) > 0
-                        ? WorkerRoster.UpdateResult.MADE
-                        : WorkerRoster.UpdateResult.OUTDATED;
+                        ? CallHandler.UpdateResult.MADE
+                        : CallHandler.UpdateResult.OUTDATED;
             }
             return replace(worker, commands.deadline(worker), state, json);
         });
     }
 
     /** Replaces a state by JSON from the console, unless the worker has changed since the snapshot. Does not retry. */
-    WorkerRoster.UpdateResult edit(WorkerSnapshot worker, byte[] json) {
+    CallHandler.UpdateResult edit(WorkerSnapshot worker, byte[] json) {
         Decoded<S> edited = kind.codec().readEdited(json, WorkerEntry.of(worker).state());
         try {
             var unused = kind.timing(edited.state());
@@ -117,10 +117,10 @@ final class StateUpdater<S> {
         }
     }
 
-    private WorkerRoster.UpdateResult replace(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
+    private CallHandler.UpdateResult replace(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
         rosters.reserve(HeapRegions.growth(WorkerEntry.of(worker).state(), json));
         WorkerCommand.UpdateWorker update = commands.forState(worker, before, state, json);
-        return WorkerRoster.UpdateResult.values()[rosters.change(worker.name(), update)];
+        return CallHandler.UpdateResult.values()[rosters.change(worker.name(), update)];
     }
 
     private static IllegalStateException busyInTurn(String name) {
@@ -130,7 +130,7 @@ final class StateUpdater<S> {
     }
 
     /** Reads a worker and tries a change, until the change is made. The worker is null if there is none. */
-    private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, WorkerRoster.UpdateResult> change) {
+    private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, CallHandler.UpdateResult> change) {
         // A turn never waits for a busy worker, and a look at its connections would count as its first use of a pool
         CallerLimit limit = CurrentTurn.isPresent() ? CallerLimit.NONE : callers.get();
         try (CallerLimit.Wait wait = limit.begin()) {
@@ -139,14 +139,14 @@ final class StateUpdater<S> {
     }
 
     private void retryUntilMade(
-            String name, Function<@Nullable WorkerSnapshot, WorkerRoster.UpdateResult> change, CallerLimit.Wait wait) {
+            String name, Function<@Nullable WorkerSnapshot, CallHandler.UpdateResult> change, CallerLimit.Wait wait) {
         long start = System.nanoTime();
         for (long pause = 1; ; pause = Math.min(2 * pause, MAX_BACKOFF_MILLIS)) {
-            WorkerRoster.UpdateResult result = locks.withLock(name, () -> attempt(name, change));
-            if (result == WorkerRoster.UpdateResult.MADE) {
+            CallHandler.UpdateResult result = locks.withLock(name, () -> attempt(name, change));
+            if (result == CallHandler.UpdateResult.MADE) {
                 return;
             }
-            if (result == WorkerRoster.UpdateResult.BUSY && CurrentTurn.isPresent()) {
+            if (result == CallHandler.UpdateResult.BUSY && CurrentTurn.isPresent()) {
                 throw busyInTurn(name);
             }
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
@@ -160,16 +160,16 @@ final class StateUpdater<S> {
     }
 
     /** Retries a conflict without backoff, because a conflict means that another change has completed. */
-    private WorkerRoster.UpdateResult attempt(
-            String name, Function<@Nullable WorkerSnapshot, WorkerRoster.UpdateResult> change) {
+    private CallHandler.UpdateResult attempt(
+            String name, Function<@Nullable WorkerSnapshot, CallHandler.UpdateResult> change) {
         WorkerSnapshot worker = reader.snapshot(name);
         if (worker != null && WorkerEntry.of(worker).holds().update() > clock.millis()) {
             // Yield to a remote caller that has lost a conflict. It would always lose against local ones
             LockSupport.parkNanos(YIELD_NANOS);
             worker = reader.snapshot(name);
         }
-        WorkerRoster.UpdateResult result = change.apply(worker);
-        for (int retries = 0; result == WorkerRoster.UpdateResult.OUTDATED && retries < IMMEDIATE_RETRIES; retries++) {
+        CallHandler.UpdateResult result = change.apply(worker);
+        for (int retries = 0; result == CallHandler.UpdateResult.OUTDATED && retries < IMMEDIATE_RETRIES; retries++) {
             result = change.apply(reader.snapshot(name));
         }
         return result;

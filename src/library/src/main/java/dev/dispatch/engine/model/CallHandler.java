@@ -2,8 +2,6 @@ package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.WorkerLifecycle.Event;
-import dev.dispatch.engine.model.WorkerRoster.Control;
-import dev.dispatch.engine.model.WorkerRoster.UpdateResult;
 import dev.dispatch.grid.roster.NameIndex;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSelection;
@@ -20,6 +18,24 @@ import org.jspecify.annotations.Nullable;
  * comes first.
  */
 public final class CallHandler {
+    /** The answer to an update. After a conflict, the next attempt waits for a second, so that the caller can retry first. */
+    public enum UpdateResult {
+        /** The worker is gone, has changed since it was read, or is about to take a turn. */
+        OUTDATED,
+        /** The worker is running. */
+        BUSY,
+        /** The state is replaced. This constant comes last, because a merge keeps the highest answer to a command. */
+        MADE
+    }
+
+    /** A call that controls when a worker takes turns. */
+    public enum Control {
+        /** Makes the next attempt due now, or adds a turn if the worker is running. Skips paused workers. */
+        RUN,
+        PAUSE,
+        RESUME
+    }
+
     /** When an update and a turn compete for a worker, one gives way to the other for this time. */
     private static final long YIELD_MILLIS = 1_000;
 
@@ -193,7 +209,7 @@ public final class CallHandler {
     /** Spares the home a useless exchange. If the caller waits for the store, the turn cannot begin before the save. */
     private void deferWakeUp(long now) {
         if (changes.isCallerWaiting()) {
-            home.deferUntil(now + DueTurns.SAVE_RECHECK_MILLIS);
+            home.deferUntil(now + TurnLoopNotifier.SAVE_RECHECK_MILLIS);
         }
     }
 

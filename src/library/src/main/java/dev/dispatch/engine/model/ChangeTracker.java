@@ -182,7 +182,7 @@ final class ChangeTracker {
 
     /** The number of the save period at some time. Each worker has its own offset, which spreads the writes evenly. */
     private long savePeriod(int slot, long time) {
-        long length = WorkerRoster.SAVE_PERIOD_MILLIS;
+        long length = SaveLog.SAVE_PERIOD_MILLIS;
         long offset = workers.enlistedAt[slot] + workers.name[slot].hashCode() * 0x9E3779B97F4A7C15L;
         return Math.floorDiv(time - Math.floorMod(offset, length), length);
     }

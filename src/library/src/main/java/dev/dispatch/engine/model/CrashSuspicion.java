@@ -24,7 +24,6 @@ import java.util.UUID;
  * and the next load by its row in the store; see {@link LoadCause}.
  */
 final class CrashSuspicion {
-    static final int CRASHES_OF_A_SUSPECT = 2;
 
     private static final long RESTART_MILLIS = 10_000;
 
@@ -39,7 +38,7 @@ final class CrashSuspicion {
         } else if (entry.isSuspect()) {
             next.paused = true;
             next.failure = Failure.ofRunningAttempt(entry, reasonOfPause(next.crashes), 0, now);
-        } else if (next.crashes == CRASHES_OF_A_SUSPECT) {
+        } else if (next.crashes == WorkerEntry.CRASHES_OF_A_SUSPECT) {
             next.holds = entry.holds().forRestart(now + RESTART_MILLIS);
         }
     }
@@ -49,7 +48,7 @@ final class CrashSuspicion {
     }
 
     static boolean hasPaused(WorkerEntry entry) {
-        return entry.paused() && entry.crashes() > CRASHES_OF_A_SUSPECT;
+        return entry.paused() && entry.crashes() > WorkerEntry.CRASHES_OF_A_SUSPECT;
     }
 
     static void clear(EntryBuilder next) {

@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * A request can also {@linkplain Request#skipsBacklog skip the backlog}, for the workers that callers wait for.
  */
 final class DueTurns {
-    /** A save or a comparison wakes the home for the turns that wait for it. If none comes, the home asks again after this time. */
-    static final long SAVE_RECHECK_MILLIS = 500;
 
     /** The home asks again after this time for any other blocked turn. */
     private static final long RECHECK_MILLIS = 50;
@@ -62,7 +60,7 @@ final class DueTurns {
         DeadlineIndex deadlines = workers.deadlines;
         if (!changes.isComparedIn(exchange.epoch())) {
             // This replica may be stale, so all turns wait until it is compared with the store
-            long recheckAt = Math.max(deadlines.earliest(), now + SAVE_RECHECK_MILLIS);
+            long recheckAt = Math.max(deadlines.earliest(), now + TurnLoopNotifier.SAVE_RECHECK_MILLIS);
             return Answer.withoutTurns(revoked, recheckAt, Roster.NEVER);
         }
         if (request.onlyCalled() && workers.calledNames().isEmpty()) {
@@ -148,7 +146,8 @@ final class DueTurns {
                 if (awaitsCall) {
                     blockedByCalls.add(name);
                 }
-                recheckAt = Math.min(recheckAt, now + (awaitsCall ? SAVE_RECHECK_MILLIS : RECHECK_MILLIS));
+                recheckAt =
+                        Math.min(recheckAt, now + (awaitsCall ? TurnLoopNotifier.SAVE_RECHECK_MILLIS : RECHECK_MILLIS));
                 unsaved += isUnsaved ? 1 : 0;
                 deadlines.skip(slot);
             }

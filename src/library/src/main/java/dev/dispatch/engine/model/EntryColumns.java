@@ -155,7 +155,7 @@ final class EntryColumns extends WorkerColumns {
         if (entry == null) {
             return turnOrMessageAt(slot);
         }
-        return WorkerLifecycle.Event.BEGIN.isAllowedFor(entry)
+        return (entry.attempt() == null && !entry.paused())
                 ? Math.max(turnOrMessageAt(slot), entry.heldUntil())
                 : Roster.NEVER;
     }

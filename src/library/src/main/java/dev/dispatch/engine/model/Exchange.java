@@ -35,6 +35,9 @@ public record Exchange(
         long epoch,
         boolean isStopping,
         long clusterTime) {
+    /** A smaller step of the wall clock is not worth a scan of the roster; see {@link RosterClock}. */
+    public static final long MIN_CLOCK_STEP_MILLIS = 1_000;
+
     public Exchange {
         host = host.intern(); // each history refers to it
     }

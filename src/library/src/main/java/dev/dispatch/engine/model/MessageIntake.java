@@ -60,7 +60,7 @@ public final class MessageIntake {
         SendResult result = check(message.name(), initial, limit);
         if (result == SendResult.ACCEPTED) {
             if (changes.isCallerWaiting()) {
-                home.deferUntil(now + DueTurns.SAVE_RECHECK_MILLIS);
+                home.deferUntil(now + TurnLoopNotifier.SAVE_RECHECK_MILLIS);
             }
             boolean awaitsCheck =
                     key.result() == KeyCheck.Result.FAILED && workers.find(message.name()) == NameIndex.ABSENT;

@@ -2,16 +2,12 @@ package dev.dispatch.engine.model;
 
 import dev.dispatch.grid.roster.NameIndex;
 import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.Roster;
 import java.util.function.BooleanSupplier;
 
 /** Applies each row of the outbox to a roster once, and keeps a worker's next turn from overtaking its waiting rows. */
 public final class OutboxHandler {
     /** The longest time for which a turn waits for rows of the outbox, such as while the database is away. */
     private static final long TIMEOUT_MILLIS = 60_000;
-
-    /** The end of a hold whose timeout has not started yet; see {@link #startTimeouts}. */
-    static final long UNTIL_FIRST_EXCHANGE = Roster.NEVER - 1;
 
     private final EntryColumns workers;
     private final WorkerLifecycle lifecycle;
@@ -63,7 +59,7 @@ public final class OutboxHandler {
 
     /** Holds the turn of a worker that was just loaded until its rows of the outbox are applied, because they may terminate it. */
     public void holdAfterLoad(String name) {
-        hold(name, UNTIL_FIRST_EXCHANGE);
+        hold(name, TurnHolds.UNTIL_FIRST_EXCHANGE);
     }
 
     /**
@@ -72,7 +68,7 @@ public final class OutboxHandler {
      */
     void startTimeouts(long now) {
         for (int slot = 0; slot < workers.size(); slot++) {
-            if (workers.entry(slot).holds().outbox() == UNTIL_FIRST_EXCHANGE) {
+            if (workers.entry(slot).holds().outbox() == TurnHolds.UNTIL_FIRST_EXCHANGE) {
                 hold(workers.name[slot], now + TIMEOUT_MILLIS);
             }
         }

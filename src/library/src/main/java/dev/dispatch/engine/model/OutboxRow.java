@@ -31,7 +31,7 @@ public record OutboxRow(
     /** Estimates the heap for this row. */
     public long heapBytes() {
         return (message == null ? 0 : message.heapBytes())
-                + WorkerRoster.heapBytes(name, worker == null ? new byte[0] : worker.state());
+                + RosterBytes.ofWorker(name, worker == null ? new byte[0] : worker.state());
     }
 
     /** Adds up the padding of the state and the body; see {@link WorkerRoster#bytes}. */

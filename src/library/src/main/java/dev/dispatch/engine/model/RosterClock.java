@@ -31,7 +31,7 @@ final class RosterClock {
     void set(long wallTime, long clusterTime) {
         commands.setTime(clusterTime);
         long step = offset == UNKNOWN ? 0 : wallTime - clusterTime - offset;
-        if (offset == UNKNOWN || Math.abs(step) > WorkerRoster.MIN_CLOCK_STEP_MILLIS) {
+        if (offset == UNKNOWN || Math.abs(step) > Exchange.MIN_CLOCK_STEP_MILLIS) {
             offset = wallTime - clusterTime;
             mail.shiftTimes(step, wallTime);
             for (int slot = 0; slot < workers.size(); slot++) {

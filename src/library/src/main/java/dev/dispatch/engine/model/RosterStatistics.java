@@ -16,11 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What a roster reports to the console and to metrics: its counts, its activity, its heap, and the workers that ended last. */
 final class RosterStatistics {
-    /** The heap for one replica of a worker that has taken a turn, without its name and state. A {@linkplain RowCodec#largeState large state} adds some 20 bytes. */
-    private static final int WORKER_BYTES = 150;
-
-    /** The additional heap for a trace, a failure or an ended worker. */
-    static final int DETAIL_BYTES = 150;
 
     private static final int MAX_ENDED_BYTES = 24_000;
 
@@ -29,8 +24,7 @@ final class RosterStatistics {
     private final CallerTraces traces;
 
     /** Only the store has the workers that ended earlier. */
-    private final BoundedLog<WorkerSnapshot> recentlyEnded =
-            new BoundedLog<>(MAX_ENDED_BYTES, RosterStatistics::heapBytesOfEnded);
+    private final BoundedLog<WorkerSnapshot> recentlyEnded = new BoundedLog<>(MAX_ENDED_BYTES, RosterBytes::ofEnded);
 
     private Activity activity = new Activity();
 
@@ -102,16 +96,16 @@ final class RosterStatistics {
     }
 
     /** Counts the workers and estimates the heap, which includes {@code otherBytes}. Takes constant time. */
-    WorkerRoster.Count count(MailCount mail, long otherBytes) {
+    RosterCount count(MailCount mail, long otherBytes) {
         EntryCounts counts = workers.counts();
         long bytes = otherBytes
                 + recentlyEnded.bytes()
-                + (long) WORKER_BYTES * workers.size()
+                + (long) RosterBytes.WORKER_BYTES * workers.size()
                 + workers.nameLengths()
                 + counts.contentBytes()
-                + (long) DETAIL_BYTES * (traces.size() + counts.withFailure())
+                + (long) RosterBytes.DETAIL_BYTES * (traces.size() + counts.withFailure())
                 + (long) History.LINE_BYTES * workers.earlierLines();
-        return new WorkerRoster.Count(
+        return new RosterCount(
                 workers.size(),
                 counts.failing(),
                 counts.paused(),
@@ -127,18 +121,6 @@ final class RosterStatistics {
                         .mapToLong(ended ->
                                 ofArray.applyAsLong(WorkerEntry.of(ended).state().length))
                         .sum();
-    }
-
-    static long heapBytes(String name, byte[] state) {
-        return (long) WORKER_BYTES + name.length() + state.length;
-    }
-
-    static long heapBytesOfEnded(WorkerSnapshot ended) {
-        WorkerEntry entry = WorkerEntry.of(ended);
-        return DETAIL_BYTES
-                + heapBytes(ended.name(), entry.state())
-                + (entry.failure() == null ? 0 : entry.failure().message().length())
-                + (long) History.LINE_BYTES * Math.max(0, History.length(entry.history()) - 1);
     }
 
     /** Fills these empty statistics from the two sides of a split. */

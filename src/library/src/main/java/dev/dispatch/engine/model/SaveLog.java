@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * whether this replica has all that the store has.
  */
 public final class SaveLog {
+    /** The turns of a worker are saved at least once in this period. In between, they wait for {@code WorkerRoster.queueDeferredChanges}. */
+    public static final long SAVE_PERIOD_MILLIS = 30_000;
 
     /** If more ended workers than this are unsaved, the log forgets all names, and the next checkpoint is full. */
     private static final int MAX_ENDS = 65_536;

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.grid.roster.Roster;
+
 /**
  * The times before which a worker begins no attempt, one for each reason. Times are in epoch milliseconds, and 0 means
  * no hold.
@@ -9,6 +11,9 @@ package dev.dispatch.engine.model;
  * @param restart lets the instances restart that the worker may have crashed, or that lack its code
  */
 public record TurnHolds(long update, long outbox, long restart) {
+    /** The end of a hold whose timeout has not started yet; see {@code OutboxHandler.startTimeouts}. */
+    static final long UNTIL_FIRST_EXCHANGE = Roster.NEVER - 1;
+
     public static final TurnHolds NONE = new TurnHolds(0, 0, 0);
 
     long until() {
@@ -32,6 +37,6 @@ public record TurnHolds(long update, long outbox, long restart) {
     }
 
     private static long shifted(long until, long millis) {
-        return until == 0 || until == OutboxHandler.UNTIL_FIRST_EXCHANGE ? until : until + millis;
+        return until == 0 || until == UNTIL_FIRST_EXCHANGE ? until : until + millis;
     }
 }

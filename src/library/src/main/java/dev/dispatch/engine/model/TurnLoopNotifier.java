@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * the roster may depend on it.
  */
 final class TurnLoopNotifier {
+    /** A save or a comparison wakes the home for the turns that wait for it. If none comes, the home asks again after this time. */
+    static final long SAVE_RECHECK_MILLIS = 500;
+
     private @Nullable Watcher watcher;
 
     /** The earliest deadline that was announced since the last exchange. */

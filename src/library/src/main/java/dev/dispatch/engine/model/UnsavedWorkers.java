@@ -62,7 +62,7 @@ final class UnsavedWorkers {
         return Stream.concat(queued().stream(), rejected().stream())
                 .map(Change::ended)
                 .filter(Objects::nonNull)
-                .mapToLong(ended -> RosterStatistics.heapBytesOfEnded(ended)
+                .mapToLong(ended -> RosterBytes.ofEnded(ended)
                         + padding.applyAsLong(WorkerEntry.of(ended).state().length))
                 .sum();
     }

@@ -62,6 +62,8 @@ public record WorkerEntry(
         int edit,
 
         @Nullable History history) {
+    static final int CRASHES_OF_A_SUSPECT = 2;
+
     public static final long NO_TURN = Long.MIN_VALUE;
 
     /** The greater entry wins a merge. The version decides, and the other fields break ties in the same way on all replicas. */
@@ -281,7 +283,7 @@ public record WorkerEntry(
 
     /** Whether this worker is suspected of crashing instances; see {@link CrashSuspicion}. */
     public boolean isSuspect() {
-        return crashes >= CrashSuspicion.CRASHES_OF_A_SUSPECT;
+        return crashes >= CRASHES_OF_A_SUSPECT;
     }
 
     /** The deadline of the present turn; {@code dueAt} is that of its next or running attempt. */

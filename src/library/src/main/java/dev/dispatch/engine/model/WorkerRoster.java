@@ -33,48 +33,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A part that has replicated state must appear in {@link #extras} and {@link #of}, and usually in {@link #mergedWith}.
  */
 public final class WorkerRoster extends Roster {
-    /** The turns of a worker are saved at least once in this period. In between, they wait for {@link #queueDeferredChanges}. */
-    public static final long SAVE_PERIOD_MILLIS = 30_000;
-
-    /** A smaller step of the wall clock is not worth a scan of the roster; see {@link RosterClock}. */
-    public static final long MIN_CLOCK_STEP_MILLIS = 1_000;
-
-    /**
-     * The numbers of workers and of their messages, and the estimated heap for one replica of their rosters.
-     *
-     * @param gaveUp the workers that Dispatch itself has paused, after failures or after crashes
-     */
-    public record Count(long workers, long failing, long paused, long gaveUp, MailCount mail, long bytes) {
-        public static final Count NONE = new Count(0, 0, 0, 0, MailCount.NONE, 0);
-
-        public Count plus(Count other) {
-            return new Count(
-                    workers + other.workers,
-                    failing + other.failing,
-                    paused + other.paused,
-                    gaveUp + other.gaveUp,
-                    mail.plus(other.mail),
-                    bytes + other.bytes);
-        }
-    }
-
-    /** The answer to an update. After a conflict, the next attempt waits for a second, so that the caller can retry first. */
-    public enum UpdateResult {
-        /** The worker is gone, has changed since it was read, or is about to take a turn. */
-        OUTDATED,
-        /** The worker is running. */
-        BUSY,
-        /** The state is replaced. This constant comes last, because a merge keeps the highest answer to a command. */
-        MADE
-    }
-
-    /** A call that controls when a worker takes turns. */
-    public enum Control {
-        /** Makes the next attempt due now, or adds a turn if the worker is running. Skips paused workers. */
-        RUN,
-        PAUSE,
-        RESUME
-    }
 
     private final VersionClock versions = new VersionClock();
     private final CallerTraces traces = new CallerTraces();
@@ -245,7 +203,7 @@ public final class WorkerRoster extends Roster {
         return comparison;
     }
 
-    /** Queues the changes for the next save that were deferred because of {@link #SAVE_PERIOD_MILLIS}. */
+    /** Queues the changes for the next save that were deferred because of {@link SaveLog#SAVE_PERIOD_MILLIS}. */
     public void queueDeferredChanges() {
         changes.queueDeferred();
     }
@@ -273,7 +231,7 @@ public final class WorkerRoster extends Roster {
 
     // Statistics
 
-    public Count count() {
+    public RosterCount count() {
         return statistics.count(mailOperations().count(), bookkeepingBytes() + mail.heapBytes(length -> 0));
     }
 
@@ -308,11 +266,6 @@ public final class WorkerRoster extends Roster {
     /** Reports each worker that ends from now on. The test kit keeps these workers in place of a store. */
     public void reportEndsTo(Consumer<WorkerSnapshot> listener) {
         endListener = listener;
-    }
-
-    /** Estimates the heap for one replica of a worker. */
-    public static long heapBytes(String name, byte[] state) {
-        return RosterStatistics.heapBytes(name, state);
     }
 
     /** Only the statistics keep how the worker has ended. All tombstones have one cause, so they share one table. */

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.RosterBytes;
 import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
@@ -36,7 +37,7 @@ final class WorkerRowLoader {
                     ", ", "", ", CASE WHEN ended_at < :since THEN 0 ELSE " + BYTES + " END AS bytes"));
 
     private static final String HEAP_BYTES = "CASE WHEN ended_at IS NULL THEN %s + octet_length(name) + %s ELSE 0 END"
-            .formatted(WorkerRoster.heapBytes("", new byte[0]), BYTES);
+            .formatted(RosterBytes.ofWorker("", new byte[0]), BYTES);
 
     private static final String LIVING_STATE_BYTES = "CASE WHEN ended_at IS NULL THEN " + BYTES + " ELSE 0 END";
 

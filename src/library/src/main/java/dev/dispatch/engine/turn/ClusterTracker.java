@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.KindRosterClient;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.Exchange;
 import dev.dispatch.grid.cluster.Permit;
 import java.util.Set;
 import java.util.UUID;
@@ -64,7 +64,7 @@ final class ClusterTracker {
     /** Tells the rosters of a step of the wall clock, so that their holds and retries keep their lengths. */
     void checkClock(long now) {
         long offset = now - TimeUnit.NANOSECONDS.toMillis(client.nanoTime().getAsLong());
-        if (Math.abs(offset - clockOffset) > WorkerRoster.MIN_CLOCK_STEP_MILLIS) {
+        if (Math.abs(offset - clockOffset) > Exchange.MIN_CLOCK_STEP_MILLIS) {
             clockOffset = offset;
             links.forEach(RosterLink::resync);
         }

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.model.RosterCount;
 import dev.dispatch.engine.model.TurnResult;
-import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.worker.Workers;
@@ -26,7 +26,7 @@ final class KindMetrics {
 
     private final Meters meters;
     private final String kind;
-    private final SharedScan<WorkerRoster.Count> scan;
+    private final SharedScan<RosterCount> scan;
 
     private final LongConsumer completed;
     private final LongConsumer failed;
@@ -49,7 +49,7 @@ final class KindMetrics {
     private long resumedAt;
 
     /** {@code workers} counts the workers in the rosters of this instance. */
-    KindMetrics(Meters meters, WorkerKind<?> kind, Supplier<WorkerRoster.Count> workers) {
+    KindMetrics(Meters meters, WorkerKind<?> kind, Supplier<RosterCount> workers) {
         this.meters = meters;
         this.kind = kind.name();
         this.scan = new SharedScan<>(workers, System::nanoTime);
@@ -78,13 +78,13 @@ final class KindMetrics {
                 messages.put(outcome, messages(outcome));
             }
         }
-        scanned("dispatch.workers.alive", "Workers that live here", WorkerRoster.Count::workers);
-        scanned("dispatch.workers.failing", "Workers here whose last attempt has failed", WorkerRoster.Count::failing);
-        scanned("dispatch.workers.paused", "Workers here that are paused", WorkerRoster.Count::paused);
+        scanned("dispatch.workers.alive", "Workers that live here", RosterCount::workers);
+        scanned("dispatch.workers.failing", "Workers here whose last attempt has failed", RosterCount::failing);
+        scanned("dispatch.workers.paused", "Workers here that are paused", RosterCount::paused);
         scanned(
                 "dispatch.workers.gave.up",
                 "Workers here that are paused because a turn has used up its attempts, or has crashed three instances",
-                WorkerRoster.Count::gaveUp);
+                RosterCount::gaveUp);
         // For all kinds, because another version of the application may have sent messages
         scanned(
                 "dispatch.messages.waiting",
@@ -109,7 +109,7 @@ final class KindMetrics {
         meters.gauge("dispatch.workers." + name, description, null, value, "kind", kind);
     }
 
-    private void scanned(String name, String description, Function<WorkerRoster.Count, Number> value) {
+    private void scanned(String name, String description, Function<RosterCount, Number> value) {
         meters.gauge(name, description, null, () -> value.apply(scan.read(name)), "kind", kind);
     }
 

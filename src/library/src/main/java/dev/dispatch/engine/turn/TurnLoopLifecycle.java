@@ -5,7 +5,7 @@ import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.RosterCount;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.grid.cluster.TaskFailures;
@@ -144,7 +144,7 @@ public final class TurnLoopLifecycle<S> {
         }
     }
 
-    private static WorkerRoster.Count countOwnWorkers(KindRosterClient client) {
+    private static RosterCount countOwnWorkers(KindRosterClient client) {
         return client
                 .rosters()
                 .submit(client.rosters().own(), new WorkerCommand.CountWorkers())
@@ -153,7 +153,7 @@ public final class TurnLoopLifecycle<S> {
                 .join()
                 .values()
                 .stream()
-                .reduce(WorkerRoster.Count.NONE, WorkerRoster.Count::plus);
+                .reduce(RosterCount.NONE, RosterCount::plus);
     }
 
     private static Executor newExecutor(WorkerKind<?> kind) {

@@ -8,6 +8,7 @@ import com.hazelcast.internal.serialization.impl.compact.FieldDescriptor;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.version.MemberVersion;
 import dev.dispatch.engine.cluster.protocol.Call;
+import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.model.MessageIntake;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.TurnResult;
@@ -60,7 +61,7 @@ final class WireFormat {
             SampleBatch.STATUS, "frame-status",
             TurnResult.Outcome.class, "turn-outcome",
             MessageIntake.SendResult.class, "send-result",
-            WorkerRoster.UpdateResult.class, "update-result",
+            CallHandler.UpdateResult.class, "update-result",
             SaveLog.Comparison.class, "comparison",
             ApplyOutbox.Result.class, "outbox-result",
             Envelope.Status.class, "envelope-status"); // in the hash of a mark

@@ -13,6 +13,7 @@ import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.RejectedWorker;
 import dev.dispatch.engine.model.RosterCheckpoint;
@@ -146,7 +147,7 @@ class DurableCallClientTests {
                 ? call("stored", update(read))
                 : client("memory").sum(Map.of(FakeCluster.ROSTER.key(), update(read)));
 
-        assertThat(answer).isEqualTo(WorkerRoster.UpdateResult.OUTDATED.ordinal());
+        assertThat(answer).isEqualTo(CallHandler.UpdateResult.OUTDATED.ordinal());
         @SuppressWarnings("unchecked") // all operations are on rosters
         var sent = (EntryProcessor<Integer, Roster, ?>) cluster.received.get(cluster.received.size() - 1);
         Objects.requireNonNull(sent.getBackupProcessor()).process(Map.entry(0, backup));

@@ -414,7 +414,7 @@ class MailboxTests {
     void runDuringAMessageMakesTheTurnDue() {
         send("a");
         WorkerEntry running = begin();
-        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching(""), WorkerRoster.Control.RUN, now);
+        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching(""), CallHandler.Control.RUN, now);
         end(running, Outcome.COMPLETED);
 
         assertThat(begin().isReceiving()).isFalse();

@@ -2,10 +2,9 @@ package dev.dispatch.engine.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.model.CallHandler.Control;
 import dev.dispatch.engine.model.TurnResult.Outcome;
 import dev.dispatch.engine.model.WorkerEntry.Deadline;
-import dev.dispatch.engine.model.WorkerRoster.Control;
-import dev.dispatch.engine.model.WorkerRoster.Count;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.MailCount;
@@ -42,7 +41,7 @@ class RosterCountTests {
     @ValueSource(longs = {1, 2, 3})
     void countsEqualAFullScanAfterEachOperation(long seed) {
         random.setSeed(seed);
-        Count sum = Count.NONE;
+        RosterCount sum = RosterCount.NONE;
 
         for (int step = 0; step < 1_500; step++) {
             now += random.nextInt(500);
@@ -128,16 +127,16 @@ class RosterCountTests {
                 null);
     }
 
-    private Count scan() {
+    private RosterCount scan() {
         List<WorkerEntry> entries = List.of(roster.extras().entries());
         long bytes = roster.bookkeepingBytes() + roster.mail().heapBytes(length -> 0);
         for (WorkerSnapshot worker : roster.living()) {
-            bytes += heapBytes(worker) + (WorkerEntry.of(worker).failure() == null ? 0 : RosterStatistics.DETAIL_BYTES);
+            bytes += heapBytes(worker) + (WorkerEntry.of(worker).failure() == null ? 0 : RosterBytes.DETAIL_BYTES);
         }
         for (WorkerSnapshot ended : roster.recentlyEnded("")) {
-            bytes += heapBytes(ended) + RosterStatistics.DETAIL_BYTES;
+            bytes += heapBytes(ended) + RosterBytes.DETAIL_BYTES;
         }
-        return new Count(
+        return new RosterCount(
                 entries.size(),
                 entries.stream().filter(WorkerEntry::isFailing).count(),
                 entries.stream().filter(WorkerEntry::paused).count(),
@@ -148,7 +147,7 @@ class RosterCountTests {
 
     private static long heapBytes(WorkerSnapshot worker) {
         WorkerEntry entry = WorkerEntry.of(worker);
-        return WorkerRoster.heapBytes(worker.name(), entry.state())
+        return RosterBytes.ofWorker(worker.name(), entry.state())
                 + (entry.failure() == null ? 0 : entry.failure().message().length())
                 + (long) History.LINE_BYTES * Math.max(0, History.length(entry.history()) - 1);
     }

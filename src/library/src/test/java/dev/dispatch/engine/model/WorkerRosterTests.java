@@ -2,10 +2,10 @@ package dev.dispatch.engine.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.model.CallHandler.Control;
+import dev.dispatch.engine.model.CallHandler.UpdateResult;
 import dev.dispatch.engine.model.Exchange.Answer;
 import dev.dispatch.engine.model.WorkerEntry.Deadline;
-import dev.dispatch.engine.model.WorkerRoster.Control;
-import dev.dispatch.engine.model.WorkerRoster.UpdateResult;
 import dev.dispatch.engine.model.history.Activity;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.history.RosterOverview;
@@ -220,7 +220,7 @@ class WorkerRosterTests {
         List<Activity.Minute> before =
                 RosterOverview.minutes(List.of(roster.overview(now)), now).subList(0, 59);
 
-        roster.calls().control(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), WorkerRoster.Control.RUN, now);
+        roster.calls().control(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), CallHandler.Control.RUN, now);
         roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), now);
         roster.calls()
                 .update(UUID.randomUUID(), "Cid", 1_000, entry("Cid").revision(), state("x"), false, due(now), now);
@@ -259,7 +259,7 @@ class WorkerRosterTests {
         enlistDueAt("Bob", 6_000);
         enlistDueAt("Cyd", 4_000);
         enlistDueAt("Dan", 4_000);
-        roster.calls().control(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), WorkerRoster.Control.RUN, now);
+        roster.calls().control(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), CallHandler.Control.RUN, now);
 
         assertThat(heard).containsExactly(6_000L, 4_000L, now);
     }

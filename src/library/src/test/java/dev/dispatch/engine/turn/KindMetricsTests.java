@@ -5,8 +5,8 @@ import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import dev.dispatch.engine.model.RosterCount;
 import dev.dispatch.engine.model.TurnResult;
-import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.grid.cluster.Meters;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,14 +41,14 @@ class KindMetricsTests {
         when(turn.isMessage()).thenReturn(isMessage);
         when(turn.result().outcome()).thenReturn(outcome);
 
-        new KindMetrics(meters, kind, () -> WorkerRoster.Count.NONE).count(turn, 0);
+        new KindMetrics(meters, kind, () -> RosterCount.NONE).count(turn, 0);
 
         assertThat(String.join(", ", recorded)).isEqualTo(timer);
     }
 
     @Test
     void pauseOfATestMakesNoTurnLate() {
-        KindMetrics metrics = new KindMetrics(Meters.NONE, mock(), () -> WorkerRoster.Count.NONE);
+        KindMetrics metrics = new KindMetrics(Meters.NONE, mock(), () -> RosterCount.NONE);
         metrics.report(0, 60_000, null, 100_000);
 
         metrics.resume(100_000);

@@ -3,6 +3,7 @@ package dev.dispatch.engine.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
+import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.RosterCheckpoint;
 import dev.dispatch.engine.model.WorkerRoster;
@@ -102,7 +103,7 @@ class PromptTurnsTests {
             loop.pass(310);
             loop.roster
                     .calls()
-                    .control(UUID.randomUUID(), WorkerSelection.matching("Ada"), WorkerRoster.Control.RUN, loop.now);
+                    .control(UUID.randomUUID(), WorkerSelection.matching("Ada"), CallHandler.Control.RUN, loop.now);
             loop.settle();
             assertThat(jobs).hasSize(turns);
         }

@@ -3,7 +3,7 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.RosterCount;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.registry.RosterAccess;
@@ -30,7 +30,7 @@ public final class TurnInternals {
             ErrorHandler errors,
             @Nullable StoredKeys keys,
             NewsListener listener) {
-        KindMetrics metrics = new KindMetrics(Meters.NONE, kind, () -> WorkerRoster.Count.NONE);
+        KindMetrics metrics = new KindMetrics(Meters.NONE, kind, () -> RosterCount.NONE);
         return new TurnLoop<>(
                 kind, client, committer, clock, threads, List.of(), null, metrics, errors, keys, listener);
     }

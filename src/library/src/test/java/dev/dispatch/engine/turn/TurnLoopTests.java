@@ -22,6 +22,7 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.model.Exchange;
 import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.NewWorkers;
@@ -467,7 +468,7 @@ class TurnLoopTests {
                 .when(rosters)
                 .exchange(eq(7), any(), any());
 
-        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching("Site 0"), WorkerRoster.Control.PAUSE, 1);
+        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching("Site 0"), CallHandler.Control.PAUSE, 1);
         roster.terminate(UUID.randomUUID(), WorkerSelection.matching("Site 1"), 1);
         if (!stays) {
             when(rosters.own()).thenReturn(fateOfRoster.equals("moves away") ? Set.of() : Set.of(7));

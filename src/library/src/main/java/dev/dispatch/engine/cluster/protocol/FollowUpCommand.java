@@ -1,5 +1,6 @@
 package dev.dispatch.engine.cluster.protocol;
 
+import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.model.FollowUp;
 import dev.dispatch.engine.model.FollowUpQueue;
 import dev.dispatch.engine.model.FollowUpReceipts;
@@ -139,7 +140,7 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
                     enlist(roster, followUp);
                 }
                 case ENLIST -> enlist(roster, followUp);
-                case RUN -> roster.calls().control(followUp.id(), target, WorkerRoster.Control.RUN, now);
+                case RUN -> roster.calls().control(followUp.id(), target, CallHandler.Control.RUN, now);
                 case TERMINATE -> roster.terminate(followUp.id(), target, now);
             }
             return true;
@@ -158,7 +159,7 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
         @Override
         public RosterCommand<Integer> forBackups(Integer done) {
             return done == 0 && replacement != null
-                    ? replacement.forBackups(WorkerRoster.UpdateResult.OUTDATED.ordinal())
+                    ? replacement.forBackups(CallHandler.UpdateResult.OUTDATED.ordinal())
                     : new Apply(List.copyOf(followUps.subList(0, done)), replacement, Integer.MAX_VALUE, now);
         }
     }

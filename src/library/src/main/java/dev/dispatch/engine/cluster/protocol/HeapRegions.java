@@ -3,7 +3,7 @@ package dev.dispatch.engine.cluster.protocol;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.OutboxRow;
-import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.RosterBytes;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.grid.roster.LargeArrays;
 import java.lang.management.ManagementFactory;
@@ -25,7 +25,7 @@ public final class HeapRegions {
     private HeapRegions() {}
 
     public static long bytesOf(NewWorker worker) {
-        return WorkerRoster.heapBytes(worker.name(), worker.state()) + padding(worker.state().length);
+        return RosterBytes.ofWorker(worker.name(), worker.state()) + padding(worker.state().length);
     }
 
     public static long bytesOf(Message message) {

@@ -8,6 +8,7 @@ import dev.dispatch.engine.model.Exchange;
 import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.NewDeadline;
 import dev.dispatch.engine.model.NewWorkers;
+import dev.dispatch.engine.model.RosterCount;
 import dev.dispatch.engine.model.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.RosterOverview;
@@ -107,7 +108,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
             return new UpdateWorker(command, name, enlistedAt, revision, state, isEqual, next, ownerTime);
         }
 
-        /** Answers the ordinal of the {@link WorkerRoster.UpdateResult}. */
+        /** Answers the ordinal of the {@link CallHandler.UpdateResult}. */
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.calls()
@@ -122,7 +123,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
 
         @Override
         public boolean isConflict(Integer answer) {
-            return answer != WorkerRoster.UpdateResult.MADE.ordinal();
+            return answer != CallHandler.UpdateResult.MADE.ordinal();
         }
 
         @Override
@@ -161,9 +162,9 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
     }
 
-    record CountWorkers() implements RosterQuery<WorkerRoster.Count> {
+    record CountWorkers() implements RosterQuery<RosterCount> {
         @Override
-        public WorkerRoster.Count run(Roster roster) {
+        public RosterCount run(Roster roster) {
             return ((WorkerRoster) roster).count();
         }
     }
@@ -185,7 +186,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     }
 
     /** Runs, pauses or resumes the selected workers of a roster, and answers how many there were. */
-    record ControlWorkers(UUID command, WorkerSelection selection, WorkerRoster.Control steering, long now)
+    record ControlWorkers(UUID command, WorkerSelection selection, CallHandler.Control steering, long now)
             implements WorkerCommand<Integer> {
         @Override
         public ControlWorkers at(long ownerTime) {

@@ -16,6 +16,7 @@ import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.RejectedWorker;
 import dev.dispatch.engine.model.RosterBytes;
 import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.RosterCount;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.TurnEffects;
 import dev.dispatch.engine.model.TurnHolds;
@@ -162,7 +163,7 @@ public final class WorkerProtocol {
                 recordType("dispatch.list-names", RosterQuery.ListNames.class),
                 recordType("dispatch.names", RosterQuery.Names.class),
                 recordType("dispatch.find-workers", RosterQuery.FindWorkers.class),
-                recordType("dispatch.worker-count", WorkerRoster.Count.class),
+                recordType("dispatch.worker-count", RosterCount.class),
                 recordType("dispatch.turn-request", Exchange.Request.class),
                 recordType("dispatch.control-workers", WorkerCommand.ControlWorkers.class));
     }

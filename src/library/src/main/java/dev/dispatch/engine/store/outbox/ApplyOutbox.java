@@ -3,6 +3,7 @@ package dev.dispatch.engine.store.outbox;
 import static dev.dispatch.grid.roster.ProcessedCommands.NO_ID;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.NewWorkers;
@@ -116,7 +117,7 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
             }
             case ENLIST -> enlist(roster, row);
             case RUN ->
-                roster.calls().control(NO_ID, WorkerSelection.named(List.of(name)), WorkerRoster.Control.RUN, now);
+                roster.calls().control(NO_ID, WorkerSelection.named(List.of(name)), CallHandler.Control.RUN, now);
             case TERMINATE -> roster.terminate(NO_ID, WorkerSelection.named(List.of(name)), now);
         }
         return true;

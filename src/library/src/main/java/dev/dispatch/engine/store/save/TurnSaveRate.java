@@ -1,7 +1,6 @@
 package dev.dispatch.engine.store.save;
 
 import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +9,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides when the store gets the results of frequent turns, which rosters defer: within a second, unless that would exceed 1,000 rows or
- * 1 MB a second in all kinds together. It is a token bucket. If it never allows a save, {@link WorkerRoster#SAVE_PERIOD_MILLIS} still holds.
+ * 1 MB a second in all kinds together. It is a token bucket. If it never allows a save, {@link SaveLog#SAVE_PERIOD_MILLIS} still holds.
  * Not thread-safe.
  */
 final class TurnSaveRate {
@@ -23,7 +22,7 @@ final class TurnSaveRate {
      * Enough credit to catch up after a stall. An instance below the rate defers at most a quarter of a period's turns, so a third leaves a
      * margin. More credit would make a busy instance save each worker twice in a period.
      */
-    private static final long MAX_CREDIT = WorkerRoster.SAVE_PERIOD_MILLIS / 3;
+    private static final long MAX_CREDIT = SaveLog.SAVE_PERIOD_MILLIS / 3;
 
     private final CommitStatus status;
     private final LongSupplier nanoTime;
