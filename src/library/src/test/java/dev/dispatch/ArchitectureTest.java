@@ -37,6 +37,7 @@ class ArchitectureTest {
             "grid.roster",
             "engine.model.mailbox",
             "engine.model.history",
+            "engine.model.value",
             "engine.model",
             "engine.model.schedule",
             "registry",
@@ -49,7 +50,7 @@ class ArchitectureTest {
             "grid.registry",
             "grid.sql",
             "grid.store",
-            "engine.model.state",
+            "engine.state",
             "engine.cluster.protocol",
             "engine.cluster",
             "engine.store.save",
@@ -67,7 +68,7 @@ class ArchitectureTest {
 
     /** What packages further up may not depend on, with the only packages that may. */
     private static final Map<String, Set<String>> HIDDEN = Map.of(
-            "engine.model.state",
+            "engine.state",
                     Set.of("engine.turn", "engine.turn.recurring", "engine.call", "engine.call.testkit", "engine.boot"),
             "engine.turn",
                     Set.of(

@@ -37,6 +37,7 @@ public final class ArchitectureRules {
                     "dev.dispatch.grid.roster",
                     "dev.dispatch.engine.model.history",
                     "dev.dispatch.engine.model.mailbox",
+                    "dev.dispatch.engine.model.value",
                     "dev.dispatch.engine.model",
                     "dev.dispatch.center.superhero",
                     "dev.dispatch.center.replay")
@@ -48,6 +49,7 @@ public final class ArchitectureRules {
                     "dev.dispatch.grid.roster",
                     "dev.dispatch.engine.model.history",
                     "dev.dispatch.engine.model.mailbox",
+                    "dev.dispatch.engine.model.value",
                     "dev.dispatch.engine.model",
                     "dev.dispatch.center.superhero",
                     "dev.dispatch.center.replay");

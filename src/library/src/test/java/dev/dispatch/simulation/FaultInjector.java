@@ -1,6 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;

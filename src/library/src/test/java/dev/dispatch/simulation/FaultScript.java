@@ -1,7 +1,7 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.RosterCheckpoint;
-import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedMessage.Behavior;
 import dev.dispatch.simulation.SimulatedMessage.Way;

@@ -1,9 +1,9 @@
 package dev.dispatch.simulation;
 
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.RosterCheckpoint;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;

@@ -1,9 +1,9 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.MailSnapshot;
-import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.value.MailSnapshot;
+import dev.dispatch.engine.model.value.OutboxRow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

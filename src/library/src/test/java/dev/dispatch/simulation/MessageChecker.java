@@ -2,10 +2,10 @@ package dev.dispatch.simulation;
 
 import dev.dispatch.engine.cluster.protocol.Call;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
-import dev.dispatch.engine.model.MailSnapshot;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.value.MailSnapshot;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.simulation.MessageCensus.Place;
 import dev.dispatch.simulation.SimulatedMessage.Answer;

@@ -1,7 +1,7 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.MemberList;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;

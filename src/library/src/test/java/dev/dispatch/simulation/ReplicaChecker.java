@@ -2,10 +2,10 @@ package dev.dispatch.simulation;
 
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
-import dev.dispatch.engine.model.Exchange;
 import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerLookupResult;
 import dev.dispatch.grid.roster.WorkerSnapshot;

@@ -2,10 +2,10 @@ package dev.dispatch.simulation;
 
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
-import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.SimulatedRows;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.store.StoreTable;

@@ -10,7 +10,7 @@ import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.OwnerClocks;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;

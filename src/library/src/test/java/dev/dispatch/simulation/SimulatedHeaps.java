@@ -2,9 +2,9 @@ package dev.dispatch.simulation;
 
 import dev.dispatch.engine.cluster.HeapBudget;
 import dev.dispatch.engine.cluster.HeapUsage;
-import dev.dispatch.engine.model.RosterBytes;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.value.RosterBytes;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.HashMap;
 import java.util.List;

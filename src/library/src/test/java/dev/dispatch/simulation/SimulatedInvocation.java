@@ -10,7 +10,7 @@ import dev.dispatch.engine.cluster.protocol.MemoryCall;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.grid.member.transport.BackupPolicy;
 import dev.dispatch.grid.member.transport.Deferrable;
 import dev.dispatch.grid.registry.RosterCommand;

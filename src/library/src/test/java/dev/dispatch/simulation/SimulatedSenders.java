@@ -1,7 +1,7 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.simulation.SimulatedMessage.Answer;

@@ -2,9 +2,9 @@ package dev.dispatch.simulation;
 
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.model.RosterCheckpoint;
-import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.InstanceTable;
 import dev.dispatch.engine.store.SimulatedInstanceTable;
 import dev.dispatch.engine.store.SimulatedRows;

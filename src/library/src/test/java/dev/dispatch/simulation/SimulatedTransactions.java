@@ -2,12 +2,12 @@ package dev.dispatch.simulation;
 
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
-import dev.dispatch.engine.model.NewWorker;
-import dev.dispatch.engine.model.OutboxRow;
-import dev.dispatch.engine.model.OutboxRow.Operation;
-import dev.dispatch.engine.model.WorkerEntry;
-import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.model.schedule.Once;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.OutboxRow.Operation;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;

@@ -1,8 +1,8 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.WorkerEntry;
-import dev.dispatch.engine.model.state.MessageCodec;
-import dev.dispatch.engine.model.state.StateCodec;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.state.MessageCodec;
+import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.TurnInternals;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.roster.WorkerSnapshot;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.call.WorkerEventPublisher;
-import dev.dispatch.engine.model.RosterNews;
+import dev.dispatch.engine.model.value.RosterNews;
 import dev.dispatch.engine.turn.NewsListener;
 import dev.dispatch.worker.Workers;
 import java.util.concurrent.LinkedBlockingQueue;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Workers;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.model.OutboxRow;
-import dev.dispatch.engine.model.OutboxRow.Operation;
+import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.OutboxRow.Operation;
 import dev.dispatch.engine.store.outbox.CurrentTransaction;
 import dev.dispatch.engine.store.outbox.OutboxWriter;
 import dev.dispatch.worker.Workers;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.model.state.MessageCodec;
+import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Turn;

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.NewWorker;
-import dev.dispatch.engine.model.WorkerEntry;
-import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.roster.ProcessedCommands;
 import dev.dispatch.grid.roster.WorkerSnapshot;

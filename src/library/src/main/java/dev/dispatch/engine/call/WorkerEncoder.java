@@ -1,8 +1,8 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.state.StateCodec.Decoded;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.worker.WorkerMessage;

@@ -2,8 +2,8 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.NewWorker;
-import dev.dispatch.engine.model.NewWorkers;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.roster.WorkerSelection;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.model.RosterNews;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.value.RosterNews;
 import dev.dispatch.engine.turn.NewsListener;
 import dev.dispatch.worker.DeadLetterEvent;
 import dev.dispatch.worker.WorkerGaveUpEvent;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.RosterAccess;

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
-import dev.dispatch.engine.model.state.StateCodec;
+import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.TestEnvironment;
 import dev.dispatch.engine.turn.TurnObserver;
 import dev.dispatch.engine.turn.TurnRollbackInterceptor;

@@ -2,7 +2,7 @@ package dev.dispatch.engine.cluster;
 
 import com.hazelcast.cluster.Member;
 import dev.dispatch.engine.cluster.protocol.Call;
-import dev.dispatch.engine.model.Acknowledgment;
+import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.RosterCommand;

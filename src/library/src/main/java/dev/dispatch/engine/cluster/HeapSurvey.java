@@ -1,7 +1,7 @@
 package dev.dispatch.engine.cluster;
 
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.model.RosterBytes;
+import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.roster.CallTimes;

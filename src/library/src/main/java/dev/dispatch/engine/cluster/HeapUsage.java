@@ -1,6 +1,6 @@
 package dev.dispatch.engine.cluster;
 
-import dev.dispatch.engine.model.RosterBytes;
+import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.Collections;
 import java.util.Comparator;

@@ -5,7 +5,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.member.transport.EntryId;
 import dev.dispatch.grid.member.transport.Transport;

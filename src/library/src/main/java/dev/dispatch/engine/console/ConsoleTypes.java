@@ -2,7 +2,7 @@ package dev.dispatch.engine.console;
 
 import static dev.dispatch.grid.member.RecordCodec.recordType;
 
-import dev.dispatch.engine.model.MessageSelection;
+import dev.dispatch.engine.model.value.MessageSelection;
 import dev.dispatch.grid.member.CompactType;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.MessageSelection;
-import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.value.MessageSelection;
+import dev.dispatch.engine.model.value.NewWorker;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Predicate;

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.model.MailOperations;
-import dev.dispatch.engine.model.MessageSelection;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.value.MessageSelection;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.model.MessageSelection;
-import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.value.MessageSelection;
+import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.registry.PageRequest;
 import dev.dispatch.grid.roster.WorkerName;

@@ -2,9 +2,9 @@ package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.console.MessageResource.Status;
-import dev.dispatch.engine.model.MessageSelection;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.value.MessageSelection;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.registry.PageRequest;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSelection;

@@ -2,8 +2,8 @@ package dev.dispatch.engine.console;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonRawValue;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.Tombstone;

@@ -1,7 +1,11 @@
 package dev.dispatch.engine.model;
 
-import dev.dispatch.engine.model.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.WorkerLifecycle.Event;
+import dev.dispatch.engine.model.value.NewDeadline;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.grid.roster.NameIndex;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSelection;

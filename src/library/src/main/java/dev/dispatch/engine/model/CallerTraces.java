@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.engine.model.value.NewWorker;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

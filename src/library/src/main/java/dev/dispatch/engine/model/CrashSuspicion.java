@@ -1,6 +1,9 @@
 package dev.dispatch.engine.model;
 
-import dev.dispatch.engine.model.WorkerEntry.Failure;
+import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.LoadCause;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Failure;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

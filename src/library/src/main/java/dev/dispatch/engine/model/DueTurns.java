@@ -1,8 +1,11 @@
 package dev.dispatch.engine.model;
 
-import dev.dispatch.engine.model.Exchange.Answer;
-import dev.dispatch.engine.model.Exchange.Request;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.Exchange.Answer;
+import dev.dispatch.engine.model.value.Exchange.Request;
+import dev.dispatch.engine.model.value.RosterNews;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.NameIndex;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;

@@ -1,9 +1,12 @@
 package dev.dispatch.engine.model;
 
-import dev.dispatch.engine.model.WorkerEntry.Attempt;
-import dev.dispatch.engine.model.WorkerEntry.Deadline;
-import dev.dispatch.engine.model.WorkerEntry.Failure;
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.value.ManualRuns;
+import dev.dispatch.engine.model.value.TurnHolds;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerEntry.Failure;
 import org.jspecify.annotations.Nullable;
 
 /** A mutable copy of a {@link WorkerEntry}, so that a transition names only the fields that it changes. */

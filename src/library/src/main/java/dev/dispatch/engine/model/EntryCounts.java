@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.LargeArrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,9 @@
 package dev.dispatch.engine.model;
 
-import dev.dispatch.engine.model.Exchange.Answer;
-import dev.dispatch.engine.model.Exchange.Request;
-import dev.dispatch.engine.model.Exchange.Watcher;
+import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.Exchange.Answer;
+import dev.dispatch.engine.model.value.Exchange.Request;
+import dev.dispatch.engine.model.value.Exchange.Watcher;
 import dev.dispatch.grid.roster.Roster;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.engine.model.value.FollowUp;
+import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.grid.roster.Roster;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -2,6 +2,7 @@ package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.mailbox.UsedKeys;
+import dev.dispatch.engine.model.value.FollowUp;
 import java.time.Duration;
 import java.util.UUID;
 

@@ -4,6 +4,8 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.model.mailbox.Mailboxes;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.value.MessageSelection;
+import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.grid.roster.NameIndex;
 import java.util.Collection;
 import java.util.Comparator;

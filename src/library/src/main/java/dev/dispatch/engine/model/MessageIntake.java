@@ -4,6 +4,9 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Mailboxes;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.NameIndex;
 import org.jspecify.annotations.Nullable;
 

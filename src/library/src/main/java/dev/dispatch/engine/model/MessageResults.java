@@ -3,6 +3,10 @@ package dev.dispatch.engine.model;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Mailboxes;
+import dev.dispatch.engine.model.value.FollowUp;
+import dev.dispatch.engine.model.value.TurnEffects;
+import dev.dispatch.engine.model.value.TurnResult;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.Objects;
 
 /**

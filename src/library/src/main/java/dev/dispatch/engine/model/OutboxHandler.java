@@ -1,5 +1,8 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.TurnHolds;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.NameIndex;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import java.util.function.BooleanSupplier;

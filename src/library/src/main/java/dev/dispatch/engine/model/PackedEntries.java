@@ -1,6 +1,7 @@
 package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.ProcessedCommands;
 import java.util.function.Supplier;
 

@@ -1,11 +1,15 @@
 package dev.dispatch.engine.model;
 
-import dev.dispatch.engine.model.WorkerEntry.Failure;
 import dev.dispatch.engine.model.history.Activity;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.mailbox.MailCount;
+import dev.dispatch.engine.model.value.RosterBytes;
+import dev.dispatch.engine.model.value.RosterCount;
+import dev.dispatch.engine.model.value.TurnResult;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Failure;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,9 @@
 package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.value.ManualRuns;
+import dev.dispatch.engine.model.value.TurnHolds;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.Roster;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

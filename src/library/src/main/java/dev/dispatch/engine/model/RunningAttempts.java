@@ -1,7 +1,12 @@
 package dev.dispatch.engine.model;
 
-import dev.dispatch.engine.model.Exchange.Request;
-import dev.dispatch.engine.model.WorkerEntry.Attempt;
+import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.Exchange.Request;
+import dev.dispatch.engine.model.value.LoadCause;
+import dev.dispatch.engine.model.value.RosterNews;
+import dev.dispatch.engine.model.value.TurnResult;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
 import dev.dispatch.grid.roster.NameIndex;
 import dev.dispatch.grid.roster.Roster;
 import java.util.Arrays;

@@ -4,6 +4,7 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Mailboxes;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.grid.roster.NameIndex;
 import dev.dispatch.grid.roster.Roster;
 import java.util.Objects;

@@ -1,9 +1,10 @@
 package dev.dispatch.engine.model;
 
-import dev.dispatch.engine.model.Exchange.Watcher;
-import dev.dispatch.engine.model.WorkerEntry.Attempt;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.value.Exchange.Watcher;
+import dev.dispatch.engine.model.value.RosterNews;
+import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
 import dev.dispatch.grid.roster.Roster;
 import java.util.ArrayList;
 import java.util.List;

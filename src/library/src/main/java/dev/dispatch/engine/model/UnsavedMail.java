@@ -5,6 +5,7 @@ import dev.dispatch.engine.model.mailbox.MailChange;
 import dev.dispatch.engine.model.mailbox.Mailboxes;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.UnstoredMessages;
+import dev.dispatch.engine.model.value.FollowUp;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

@@ -1,6 +1,9 @@
 package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.SaveLog.Change;
+import dev.dispatch.engine.model.value.RejectedWorker;
+import dev.dispatch.engine.model.value.RosterBytes;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Collection;

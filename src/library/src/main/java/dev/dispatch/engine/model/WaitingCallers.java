@@ -1,6 +1,7 @@
 package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.SaveLog.Change;
+import dev.dispatch.engine.model.value.Acknowledgment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,9 +1,16 @@
 package dev.dispatch.engine.model;
 
-import dev.dispatch.engine.model.Exchange.Answer;
-import dev.dispatch.engine.model.Exchange.Watcher;
 import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.mailbox.MailCount;
+import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.Exchange.Answer;
+import dev.dispatch.engine.model.value.Exchange.Watcher;
+import dev.dispatch.engine.model.value.LoadCause;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.RosterBytes;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.RosterCount;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterSnapshot;
 import dev.dispatch.grid.roster.Tombstone;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.model.ManualRuns;
-import dev.dispatch.engine.model.WorkerEntry.Attempt;
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.value.ManualRuns;
+import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

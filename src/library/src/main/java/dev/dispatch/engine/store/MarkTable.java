@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.Dialect;

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.model.FollowUp;
-import dev.dispatch.engine.model.RosterCheckpoint;
-import dev.dispatch.engine.model.WorkerEntry;
-import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.value.FollowUp;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxColumns;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.model.TurnHolds;
-import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.value.TurnHolds;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.Tombstone;

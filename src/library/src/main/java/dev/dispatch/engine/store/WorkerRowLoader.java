@@ -1,10 +1,10 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.RosterBytes;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.RosterBytes;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.outbox.OutboxTable;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;

@@ -2,9 +2,9 @@ package dev.dispatch.engine.store;
 
 import static dev.dispatch.engine.store.WorkerColumn.TABLE;
 
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.RosterCheckpoint;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.store.save.FencedTable;
 import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.roster.RosterId;

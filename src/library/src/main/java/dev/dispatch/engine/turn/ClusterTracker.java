@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.KindRosterClient;
-import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.grid.cluster.Permit;
 import java.util.Set;
 import java.util.UUID;

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.FollowUp;
-import dev.dispatch.engine.model.NewWorker;
-import dev.dispatch.engine.model.OutboxRow;
-import dev.dispatch.engine.model.TurnEffects;
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.value.FollowUp;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.TurnEffects;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import java.util.ArrayList;
 import java.util.List;

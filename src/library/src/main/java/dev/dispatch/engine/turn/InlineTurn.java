@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.TurnResult;
+import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.InstantSource;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.RosterCount;
-import dev.dispatch.engine.model.TurnResult;
 import dev.dispatch.engine.model.mailbox.MailCount;
+import dev.dispatch.engine.model.value.RosterCount;
+import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;

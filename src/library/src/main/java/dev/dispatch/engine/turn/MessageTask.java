@@ -1,13 +1,13 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.TurnResult.Outcome;
-import dev.dispatch.engine.model.WorkerEntry;
-import dev.dispatch.engine.model.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.model.value.TurnResult.Outcome;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.StoreException;

@@ -2,8 +2,8 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.engine.model.RosterNews;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.value.RosterNews;
 import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import java.util.List;

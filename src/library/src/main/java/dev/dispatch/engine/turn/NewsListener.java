@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.RosterNews;
+import dev.dispatch.engine.model.value.RosterNews;
 
 /** Listens to the news of the rosters that this instance owns. */
 @FunctionalInterface

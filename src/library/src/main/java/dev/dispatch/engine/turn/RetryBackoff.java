@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Objects;
 import java.util.SplittableRandom;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.grid.roster.Roster;
 
 /** What this instance knows about the due turns of one roster, from its answers, announcements and sweeps. Not thread-safe. */

@@ -1,16 +1,16 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.Delay;
-import dev.dispatch.engine.model.TurnEffects;
-import dev.dispatch.engine.model.TurnResult;
-import dev.dispatch.engine.model.TurnResult.Outcome;
-import dev.dispatch.engine.model.WorkerEntry;
-import dev.dispatch.engine.model.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.schedule.Timing;
-import dev.dispatch.engine.model.state.StateCodec.Decoded;
+import dev.dispatch.engine.model.value.TurnEffects;
+import dev.dispatch.engine.model.value.TurnResult;
+import dev.dispatch.engine.model.value.TurnResult.Outcome;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.turn.TurnTask.Ending;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.pool.PoolTicket;

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.NewDeadline;
-import dev.dispatch.engine.model.WorkerEntry;
-import dev.dispatch.engine.model.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.model.value.NewDeadline;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.UnreadableStateException;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
-import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.value.OutboxRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.NewWorker;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.schedule.Timing;
-import dev.dispatch.engine.model.state.MessageCodec;
-import dev.dispatch.engine.model.state.StateCodec;
-import dev.dispatch.engine.model.state.StateCodec.Decoded;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.state.MessageCodec;
+import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.turn.observation.TracePropagator;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSnapshot;

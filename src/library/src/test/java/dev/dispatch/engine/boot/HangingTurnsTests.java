@@ -3,7 +3,7 @@ package dev.dispatch.engine.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;

@@ -7,7 +7,7 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.HeapBudget;
 import dev.dispatch.engine.cluster.HeapUsage;
-import dev.dispatch.engine.model.RosterBytes;
+import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.store.membership.Overview;
 import dev.dispatch.engine.store.save.CommitStatus;
 import dev.dispatch.grid.cluster.Drain;

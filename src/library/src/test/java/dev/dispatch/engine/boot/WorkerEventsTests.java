@@ -3,9 +3,9 @@ package dev.dispatch.engine.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.model.RosterNews;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.value.RosterNews;
 import dev.dispatch.worker.DeadLetterEvent;
 import dev.dispatch.worker.WorkerGaveUpEvent;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.dispatch.engine.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.dispatch.engine.model.RosterBytes;
+import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.worker.InsufficientMemoryException;
 import java.util.List;

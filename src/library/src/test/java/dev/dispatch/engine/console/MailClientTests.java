@@ -2,12 +2,12 @@ package dev.dispatch.engine.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.MessageSelection;
-import dev.dispatch.engine.model.NewWorker;
-import dev.dispatch.engine.model.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.value.MessageSelection;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.grid.registry.RosterCommand;

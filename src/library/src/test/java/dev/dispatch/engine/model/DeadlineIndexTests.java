@@ -2,7 +2,9 @@ package dev.dispatch.engine.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.TurnHolds;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.testing.Slow;

@@ -2,6 +2,7 @@ package dev.dispatch.engine.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.NameIndex;
 import dev.dispatch.grid.roster.WorkerColumns;
 import dev.dispatch.grid.roster.WorkerSnapshot;

@@ -3,6 +3,7 @@ package dev.dispatch.engine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -3,6 +3,13 @@ package dev.dispatch.engine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.SaveLog.Comparison;
+import dev.dispatch.engine.model.value.Acknowledgment;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.model.value.RejectedWorker;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;

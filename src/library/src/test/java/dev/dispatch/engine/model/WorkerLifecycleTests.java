@@ -3,6 +3,8 @@ package dev.dispatch.engine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,10 @@ package dev.dispatch.engine.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.Tombstone;
 import dev.dispatch.grid.roster.WorkerLookupResult;

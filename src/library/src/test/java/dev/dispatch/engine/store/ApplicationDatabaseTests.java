@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.NewWorker;
-import dev.dispatch.engine.model.OutboxRow;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxRows;
 import dev.dispatch.engine.store.outbox.PendingRow;

@@ -2,9 +2,9 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.ManualRuns;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.value.ManualRuns;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.CheckpointMail;
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.value.CheckpointMail;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.store.save.FencedTable;
 import dev.dispatch.engine.store.save.FencedTable.Committed;
 import dev.dispatch.grid.roster.OutboxReceipt;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.store.save.FencedTable.Committed;
 import dev.dispatch.engine.store.save.FencedTable.Outcome;
 import dev.dispatch.engine.store.save.FencedTable.StaleEpoch;

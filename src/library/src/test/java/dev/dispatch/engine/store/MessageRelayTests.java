@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.LoggedWarnings;

@@ -2,8 +2,8 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxRows;

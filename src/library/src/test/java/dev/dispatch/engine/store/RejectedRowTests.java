@@ -9,10 +9,10 @@ import static dev.dispatch.engine.store.OpenStores.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.engine.model.CheckpointMail;
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.RejectedWorker;
-import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.value.CheckpointMail;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.RejectedWorker;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.save.FencedTable.Committed;
 import dev.dispatch.engine.store.save.FencedTable.Outcome;

@@ -9,13 +9,13 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.NewWorker;
-import dev.dispatch.engine.model.OutboxRow;
-import dev.dispatch.engine.model.RosterCheckpoint;
-import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.ApplyOutbox;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.OutboxTable;

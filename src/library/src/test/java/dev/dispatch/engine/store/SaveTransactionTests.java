@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.model.CheckpointMail;
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.value.CheckpointMail;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.store.outbox.OutboxTable;
 import dev.dispatch.engine.store.save.FencedTable.Committed;
 import dev.dispatch.engine.store.save.FencedTable.Outcome;

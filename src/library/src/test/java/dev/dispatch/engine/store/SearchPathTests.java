@@ -7,7 +7,7 @@ import static dev.dispatch.engine.store.TestDatabase.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.sql.TableNames;

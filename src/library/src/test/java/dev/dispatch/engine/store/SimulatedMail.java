@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.model.CheckpointMail;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,13 +1,13 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.model.FollowUp;
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.NewWorker;
-import dev.dispatch.engine.model.OutboxRow;
-import dev.dispatch.engine.model.RosterCheckpoint;
-import dev.dispatch.engine.model.TurnHolds;
-import dev.dispatch.engine.model.WorkerEntry;
-import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.model.value.FollowUp;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.TurnHolds;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.save.FencedTable;
 import dev.dispatch.grid.roster.OutboxReceipt;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxPage;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.PendingRow;

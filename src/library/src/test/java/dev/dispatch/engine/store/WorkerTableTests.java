@@ -3,12 +3,12 @@ package dev.dispatch.engine.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.model.ManualRuns;
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.TurnHolds;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.value.ManualRuns;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.TurnHolds;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.Tombstone.Cause;

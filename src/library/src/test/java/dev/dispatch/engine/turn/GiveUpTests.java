@@ -2,7 +2,7 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Schedule;

@@ -5,8 +5,8 @@ import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.model.RosterCount;
-import dev.dispatch.engine.model.TurnResult;
+import dev.dispatch.engine.model.value.RosterCount;
+import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.grid.cluster.Meters;
 import java.util.ArrayList;
 import java.util.List;

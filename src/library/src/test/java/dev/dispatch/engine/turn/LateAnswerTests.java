@@ -3,7 +3,7 @@ package dev.dispatch.engine.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.CallHandler;
-import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.Schedule;
 import java.util.ArrayList;

@@ -9,13 +9,13 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand.RescheduleWorkers;
-import dev.dispatch.engine.model.NewWorker;
-import dev.dispatch.engine.model.NewWorkers;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
-import dev.dispatch.engine.model.state.MessageCodec;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.turn.observation.TracePropagator;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.RosterAccess;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
 import dev.dispatch.engine.model.CallHandler;
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.RosterCheckpoint;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.Schedule;
 import java.time.Duration;

@@ -1,16 +1,16 @@
 package dev.dispatch.engine.cluster.protocol;
 
 import dev.dispatch.engine.model.CallHandler;
-import dev.dispatch.engine.model.FollowUp;
 import dev.dispatch.engine.model.FollowUpQueue;
 import dev.dispatch.engine.model.FollowUpReceipts;
-import dev.dispatch.engine.model.NewWorkers;
-import dev.dispatch.engine.model.OutboxRow;
-import dev.dispatch.engine.model.OutboxRow.Operation;
 import dev.dispatch.engine.model.RosterMail;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.value.FollowUp;
+import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.OutboxRow.Operation;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.Roster;

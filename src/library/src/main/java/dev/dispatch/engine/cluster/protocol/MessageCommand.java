@@ -2,15 +2,15 @@ package dev.dispatch.engine.cluster.protocol;
 
 import dev.dispatch.engine.model.MessageIntake;
 import dev.dispatch.engine.model.MessageOutcomes;
-import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.RepeatFilter;
 import dev.dispatch.engine.model.Succession;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.Roster;

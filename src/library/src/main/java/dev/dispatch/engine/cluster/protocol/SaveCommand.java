@@ -2,12 +2,12 @@ package dev.dispatch.engine.cluster.protocol;
 
 import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.RejectedWorker;
-import dev.dispatch.engine.model.RosterBytes;
-import dev.dispatch.engine.model.RosterCheckpoint;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.RejectedWorker;
+import dev.dispatch.engine.model.value.RosterBytes;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.grid.member.transport.BackupPolicy;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.roster.Roster;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.model.schedule;
 
-import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.grid.roster.Roster;
 import java.time.Instant;
 import java.time.LocalDateTime;

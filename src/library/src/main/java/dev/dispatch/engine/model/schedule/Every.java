@@ -1,6 +1,6 @@
 package dev.dispatch.engine.model.schedule;
 
-import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.Roster;
 import java.time.Duration;
 import java.util.List;

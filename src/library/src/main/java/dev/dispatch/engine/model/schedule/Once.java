@@ -1,7 +1,7 @@
 package dev.dispatch.engine.model.schedule;
 
-import dev.dispatch.engine.model.WorkerEntry;
-import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.grid.roster.Roster;
 
 /** One turn after the enlistment, and one after each update. */

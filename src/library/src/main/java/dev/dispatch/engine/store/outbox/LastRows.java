@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.value.OutboxRow;
 
 /**
  * The ids of the rows of a worker that affect its earlier rows; 0 if there is none.

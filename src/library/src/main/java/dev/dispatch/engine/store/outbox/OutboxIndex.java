@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Dialect;
 import java.sql.ResultSet;

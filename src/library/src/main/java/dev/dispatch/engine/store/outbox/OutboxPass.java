@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxIndex.Entry;
 import dev.dispatch.engine.store.outbox.OutboxIndex.Position;
 import dev.dispatch.engine.store.outbox.OutboxPage.Rest;

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.store.outbox;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.NewWorker;
-import dev.dispatch.engine.model.OutboxRow;
-import dev.dispatch.engine.model.WorkerId;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxPage.Rest;
 import dev.dispatch.engine.store.save.Relay;
 import dev.dispatch.engine.store.save.RosterRequests;

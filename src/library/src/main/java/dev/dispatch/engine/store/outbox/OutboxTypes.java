@@ -2,7 +2,7 @@ package dev.dispatch.engine.store.outbox;
 
 import static dev.dispatch.grid.member.RecordCodec.recordType;
 
-import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.grid.member.CompactType;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.outbox;
 
 import dev.dispatch.engine.cluster.KindRosters;
-import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.value.OutboxRow;
 import java.util.Set;
 
 /** Writes the rows of a kind to the outbox, and wakes the owners of their workers after the commit. Thread-safe. */

@@ -2,9 +2,9 @@ package dev.dispatch.engine.store.outbox;
 
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.OutboxRow;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.outbox.ApplyOutbox.Verdict;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.WorkerSnapshot;

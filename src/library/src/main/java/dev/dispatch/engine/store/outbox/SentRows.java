@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.ApplyOutbox.Result;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.LinkedHashMap;

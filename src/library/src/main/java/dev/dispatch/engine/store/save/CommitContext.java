@@ -2,7 +2,7 @@ package dev.dispatch.engine.store.save;
 
 import dev.dispatch.engine.cluster.HeapBudget;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
-import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Permit;
 import java.util.Set;

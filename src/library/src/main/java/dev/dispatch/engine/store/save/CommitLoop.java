@@ -3,7 +3,7 @@ package dev.dispatch.engine.store.save;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.model.SaveLog.Summary;
-import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.save.RosterRequests.Answers;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Permit;

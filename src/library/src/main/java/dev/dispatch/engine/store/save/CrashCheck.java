@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.save;
 
-import dev.dispatch.engine.model.LoadCause;
+import dev.dispatch.engine.model.value.LoadCause;
 import java.util.function.BooleanSupplier;
 
 /** Tells how instances have ended, and so why rosters must be loaded. */

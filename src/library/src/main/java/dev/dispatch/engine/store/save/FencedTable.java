@@ -1,10 +1,10 @@
 package dev.dispatch.engine.store.save;
 
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.RejectedWorker;
-import dev.dispatch.engine.model.RosterCheckpoint;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.RejectedWorker;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.StoreException;

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.store.save;
 
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.model.Acknowledgment;
-import dev.dispatch.engine.model.RejectedWorker;
-import dev.dispatch.engine.model.RosterCheckpoint;
-import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.model.value.Acknowledgment;
+import dev.dispatch.engine.model.value.RejectedWorker;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.member.transport.BatchScope;
 import dev.dispatch.grid.roster.RosterId;

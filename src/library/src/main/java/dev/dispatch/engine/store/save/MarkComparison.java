@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.save;
 
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.SaveLog.Comparison;
 import dev.dispatch.engine.model.SaveLog.Summary;
+import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.Map;
 import java.util.Objects;

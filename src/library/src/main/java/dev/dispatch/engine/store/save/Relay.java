@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.save;
 
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.Map;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.store.save;
 
-import dev.dispatch.engine.model.CheckpointMail;
-import dev.dispatch.engine.model.FollowUp;
-import dev.dispatch.engine.model.RosterCheckpoint;
-import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.value.CheckpointMail;
+import dev.dispatch.engine.model.value.FollowUp;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Collection;

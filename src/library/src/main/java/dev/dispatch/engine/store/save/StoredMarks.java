@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store.save;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.SaveLog.Summary;
+import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.HashMap;

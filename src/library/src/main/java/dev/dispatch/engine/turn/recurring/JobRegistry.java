@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn.recurring;
 
-import dev.dispatch.engine.model.state.StateCodec;
+import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.TurnObserver;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.Schedule;

@@ -7,7 +7,7 @@ import static org.mockito.Mockito.when;
 
 import com.hazelcast.cluster.Member;
 import dev.dispatch.engine.cluster.KindRosters;
-import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier.WakeUp;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.LinkedHashSet;

@@ -13,12 +13,12 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.FakeCluster;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.model.Mark;
-import dev.dispatch.engine.model.NewWorker;
-import dev.dispatch.engine.model.OutboxRow;
-import dev.dispatch.engine.model.RosterCheckpoint;
-import dev.dispatch.engine.model.WorkerEntry.Deadline;
-import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.SimulatedRows;
 import dev.dispatch.engine.store.SimulatedTable;
 import dev.dispatch.engine.store.outbox.ApplyOutbox;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.cluster.FakeCluster;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
-import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.store.ServedRosters;
 import java.util.ArrayList;

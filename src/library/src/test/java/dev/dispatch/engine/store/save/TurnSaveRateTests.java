@@ -2,8 +2,8 @@ package dev.dispatch.engine.store.save;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.SaveLog;
+import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;

@@ -1,6 +1,0 @@
-package dev.dispatch.engine.model;
-
-import dev.dispatch.grid.roster.RosterId;
-
-/** Identifies a worker among those of all kinds. */
-public record WorkerId(RosterId roster, String name) {}

@@ -1,0 +1,172 @@
+package dev.dispatch.engine.model.value;
+
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One round trip from a turn loop to a {@code WorkerRoster}. The loop delivers the results of attempts, and gets due
+ * turns in exchange.
+ *
+ * @param here the sending member, with the time of its wall clock
+ * @param process the sending process, which keeps its id when its member rejoins
+ * @param host the host name of the sender, for histories
+ * @param request null if the roster has moved away, so that the sender only delivers its last results
+ * @param firstToken the token of the first attempt that is handed out; higher than all earlier tokens of the process
+ * @param running the tokens of the sender's attempts that have no result yet
+ * @param epoch the sender's {@code Permit.since}. A roster with a store hands out turns only if it was compared in this
+ *     epoch or later
+ * @param isStopping whether the process has begun a graceful stop. The loss of its attempts then does not count as a
+ *     crash
+ */
+@SuppressWarnings("ArrayRecordComponent") // sent, never compared
+public record Exchange(
+        Placement here,
+        UUID process,
+        String host,
+        @Nullable Request request,
+        long firstToken,
+        TurnResults results,
+        long[] running,
+        long epoch,
+        boolean isStopping,
+        long clusterTime) {
+    /** A smaller step of the wall clock is not worth a scan of the roster; see {@code RosterClock}. */
+    public static final long MIN_CLOCK_STEP_MILLIS = 1_000;
+
+    public Exchange {
+        host = host.intern(); // each history refers to it
+    }
+
+    /** An exchange of a process that is not stopping, and whose wall clock has the time of the cluster. */
+    public Exchange(
+            Placement here,
+            UUID process,
+            String host,
+            @Nullable Request request,
+            long firstToken,
+            TurnResults results,
+            long[] running,
+            long epoch) {
+        this(
+                here,
+                process,
+                host,
+                request,
+                firstToken,
+                results,
+                running,
+                epoch,
+                false,
+                here.since().toEpochMilli());
+    }
+
+    /** The time of this exchange, in epoch milliseconds. */
+    public long now() {
+        return here.since().toEpochMilli();
+    }
+
+    /** This exchange without its request, for a roster that has moved to another process. */
+    public Exchange withoutRequest() {
+        return new Exchange(here, process, host, null, firstToken, results, running, epoch, isStopping, clusterTime);
+    }
+
+    /**
+     * The home's request for due turns.
+     *
+     * @param processes the processes in the cluster; the attempts of all other processes are lost
+     * @param isInMinority whether the home may be on the smaller side of a split
+     * @param limit how many turns the home can take
+     * @param takesSuspect whether one of these turns may be that of a suspect
+     * @param awaitsStore whether each turn waits until the store has the state that the turn starts from
+     * @param awaitsCalls whether the store answers. A turn then waits for the save of the call that has set its state, and of a backlog of
+     *     its own follow-ups
+     * @param onlyCalled whether the home handles only the mailboxes in which a caller waits for a reply, because its application starts or stops
+     * @param recordsAttempts whether the store gets each attempt before it begins. So a load can tell the lost run of a job from a missed one
+     * @param skipsBacklog whether the home takes only attempts of the workers for which a caller waits. Each such worker
+     *     keeps its own order of turn and messages. Needs {@code ProtocolFeature.CALLS_SKIP_BACKLOG}
+     */
+    public record Request(
+            Set<UUID> processes,
+            boolean isInMinority,
+            int limit,
+            boolean takesSuspect,
+            boolean awaitsStore,
+            boolean awaitsCalls,
+            boolean onlyCalled,
+            boolean recordsAttempts,
+            boolean skipsBacklog) {}
+
+    /**
+     * The answer to an exchange.
+     *
+     * @param due the workers whose turns the process must run now, with their {@link WorkerEntry#attempt}
+     * @param revoked the running attempts whose results will be refused
+     * @param nextTurnAt when the next turn is due that no process has yet
+     * @param nextCallAt when a request that {@linkplain Request#skipsBacklog skips the backlog} can get an attempt
+     * @param waitingSince since when the oldest due turn has been unable to begin; {@link Roster#NEVER} if none is
+     * @param hasSuspect whether the turn of a suspect is due that no process has yet
+     * @param awaitsSave whether a due turn waits for the store
+     * @param recordedAt the number of the mark that the store should have before these turns begin; 0 if they need not wait
+     * @param isAtHome false if the roster is elsewhere or not loaded; then it has no {@link Watcher}
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Answer(
+            List<WorkerSnapshot> due,
+            long[] revoked,
+            long nextTurnAt,
+            long nextCallAt,
+            long waitingSince,
+            boolean hasSuspect,
+            boolean awaitsSave,
+            long recordedAt,
+            boolean isAtHome,
+            RosterNews news) {
+        public Answer(long[] revoked) {
+            this(List.of(), revoked, Roster.NEVER, Roster.NEVER, Roster.NEVER, false, false, 0, false, RosterNews.NONE);
+        }
+
+        /** An answer to the home that hands out nothing. */
+        public static Answer withoutTurns(long[] revoked, long nextTurnAt, long waitingSince) {
+            return new Answer(
+                    List.of(), revoked, nextTurnAt, Roster.NEVER, waitingSince, false, false, 0, true, RosterNews.NONE);
+        }
+
+        /** This answer with news, and with the time at which the roster needs an exchange even if no turn is due. */
+        public Answer with(RosterNews latest, long exchangeAt) {
+            return new Answer(
+                    due,
+                    revoked,
+                    Math.min(nextTurnAt, exchangeAt),
+                    nextCallAt,
+                    waitingSince,
+                    hasSuspect,
+                    awaitsSave,
+                    recordedAt,
+                    isAtHome,
+                    latest);
+        }
+    }
+
+    /** Listens to a roster until the next exchange of its home. Runs on the partition thread, so it must not block. */
+    public interface Watcher {
+        /** A call, or the save of one, has made a turn due at this time. */
+        void dueAt(long time);
+
+        /** A message can be handled, or there are {@link RosterNews}. The next exchange should not wait for a batch. */
+        default void needsExchange() {}
+
+        /** A change must be saved at once. The roster also calls this during an exchange, so that save and exchange wait for the backups in parallel. */
+        default void needsSave() {}
+
+        /** The attempt with this token must not begin any more, because its worker was paused or terminated. */
+        void withdrawn(long token);
+
+        /** The roster has moved, or another object takes its place. No more calls follow. */
+        void replaced();
+    }
+}

@@ -1,0 +1,19 @@
+package dev.dispatch.engine.model.value;
+
+import dev.dispatch.engine.model.mailbox.MailChange;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * A change that a turn has made by {@code afterTurn}. With a store, the save of that turn writes it to the outbox. Without a store, it stays
+ * in the roster until its target has confirmed it.
+ *
+ * @param name of the worker that has taken the turn; the row names the target
+ */
+public record FollowUp(UUID id, String name, OutboxRow row) implements MailChange {
+
+    @Override
+    public Object identity() {
+        return List.of(id, name);
+    }
+}

@@ -1,0 +1,24 @@
+package dev.dispatch.engine.model.value;
+
+/**
+ * The version of a whole roster, which the store checks in each save. Two replicas with the same mark have had the
+ * same changes.
+ *
+ * @param number rises with each change
+ * @param hash is chained over all changes, so it differs if a replica has missed one
+ */
+public record Mark(long number, long hash) {
+
+    /** The mark of a roster that the store has no mark for. */
+    public static final Mark NONE = new Mark(0, 0);
+
+    /** The mark after a change with this fingerprint. */
+    public Mark next(long change) {
+        return new Mark(number + 1, mix(hash, change));
+    }
+
+    public static long mix(long hash, long value) {
+        long product = (Long.rotateLeft(hash, 23) + value + 1) * 0x9E3779B97F4A7C15L;
+        return product ^ (product >>> 32);
+    }
+}

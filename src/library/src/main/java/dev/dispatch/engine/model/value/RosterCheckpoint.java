@@ -1,0 +1,24 @@
+package dev.dispatch.engine.model.value;
+
+import dev.dispatch.grid.roster.OutboxReceipt;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.List;
+
+/**
+ * All that one transaction must write to move the store from one mark of a roster to a later one.
+ *
+ * @param workers those that have changed or ended in between, one of each name
+ * @param isFull whether {@code workers} and {@code skipped} have all living workers. The save then ends all other living rows of the roster
+ * @param skipped if it is full, the names of the workers that the store rejects; their rows stay as they are
+ * @param receipts the rows of the outbox whose effects the workers have; the save deletes them
+ * @param acknowledgments what the waiting callers are told after the commit
+ */
+public record RosterCheckpoint(
+        Mark from,
+        Mark to,
+        List<WorkerSnapshot> workers,
+        boolean isFull,
+        List<String> skipped,
+        List<OutboxReceipt> receipts,
+        CheckpointMail mail,
+        List<Acknowledgment> acknowledgments) {}

@@ -1,0 +1,21 @@
+package dev.dispatch.engine.model.value;
+
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.Reply;
+import java.util.List;
+
+/**
+ * What has happened in a roster since its last answer, for the home to act on. Best effort: news are not replicated, and get lost with their answer.
+ *
+ * @param gaveUp the workers whose turns have used up their attempts, or have crashed too often
+ * @param replies for waiting callers. With a store, the next save sends them too
+ * @param hasFollowUps whether a roster without a store has follow-ups. An answer says so for new ones, and then once a second.
+ *     With a store, whether it has keys to check
+ */
+public record RosterNews(List<Envelope> deadLetters, List<GaveUp> gaveUp, List<Reply> replies, boolean hasFollowUps) {
+
+    public static final RosterNews NONE = new RosterNews(List.of(), List.of(), List.of(), false);
+
+    /** {@code isPaused} is false for a job that only skips its run. */
+    public record GaveUp(String name, int attempts, String failure, boolean isPaused) {}
+}

@@ -1,0 +1,42 @@
+package dev.dispatch.engine.model.value;
+
+import dev.dispatch.grid.roster.Roster;
+
+/**
+ * The times before which a worker begins no attempt, one for each reason. Times are in epoch milliseconds, and 0 means
+ * no hold.
+ *
+ * @param update lets a caller retry an update that the roster has refused
+ * @param outbox lets the relay apply the worker's rows of the outbox first
+ * @param restart lets the instances restart that the worker may have crashed, or that lack its code
+ */
+public record TurnHolds(long update, long outbox, long restart) {
+    /** The end of a hold whose timeout has not started yet; see {@code OutboxHandler.startTimeouts}. */
+    public static final long UNTIL_FIRST_EXCHANGE = Roster.NEVER - 1;
+
+    public static final TurnHolds NONE = new TurnHolds(0, 0, 0);
+
+    long until() {
+        return Math.max(update, Math.max(outbox, restart));
+    }
+
+    public TurnHolds forUpdate(long until) {
+        return new TurnHolds(until, outbox, restart);
+    }
+
+    public TurnHolds forOutbox(long until) {
+        return new TurnHolds(update, until, restart);
+    }
+
+    public TurnHolds forRestart(long until) {
+        return new TurnHolds(update, outbox, until);
+    }
+
+    public TurnHolds shifted(long millis) {
+        return new TurnHolds(shifted(update, millis), shifted(outbox, millis), shifted(restart, millis));
+    }
+
+    private static long shifted(long until, long millis) {
+        return until == 0 || until == UNTIL_FIRST_EXCHANGE ? until : until + millis;
+    }
+}

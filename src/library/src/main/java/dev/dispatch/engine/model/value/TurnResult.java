@@ -1,0 +1,79 @@
+package dev.dispatch.engine.model.value;
+
+import dev.dispatch.engine.model.history.FailureGroup;
+import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outcome of one attempt of a turn, which the next {@link Exchange} delivers to the roster.
+ *
+ * @param token copied from the {@link WorkerEntry.Attempt}
+ * @param turnKey copied from the attempt too
+ * @param state the next or last state; null after a failure, and if a worker finishes without one
+ * @param next when the next turn is due or, after a failure, the retry. A message that leaves the scheduled turn alone
+ *     returns the present {@link WorkerEntry#deadline}
+ * @param failure why the attempt failed; empty if it did not
+ * @param tookMillis the duration of the attempt
+ * @param trace the id of the attempt's trace; null if there is none
+ * @param cause groups similar failures; see {@link FailureGroup}
+ * @param effects null if there are none
+ */
+@SuppressWarnings("ArrayRecordComponent") // sent, never compared
+public record TurnResult(
+        String name,
+        long token,
+        long turnKey,
+        byte @Nullable [] state,
+        Deadline next,
+        String failure,
+        Outcome outcome,
+        int tookMillis,
+        @Nullable String trace,
+        long cause,
+        @Nullable TurnEffects effects) {
+
+    public boolean isFailure() {
+        return switch (outcome) {
+            case FAILED, OUT_OF_MEMORY, GAVE_UP, SKIPPED -> true;
+            case COMPLETED, FINISHED, DUPLICATE, POSTPONED -> false;
+        };
+    }
+
+    public boolean belongsTo(WorkerEntry.@Nullable Attempt attempt) {
+        // A backup that has missed a change hands out the same token for an older turn. It must not combine this
+        // result with that turn, so the token alone is not enough
+        return attempt != null && attempt.token() == token && attempt.turnKey() == turnKey;
+    }
+
+    public History historyLine(WorkerEntry.Attempt attempt) {
+        String type =
+                attempt.message() == null ? null : attempt.message().message().type();
+        History.Outcome ended = switch (outcome) {
+            case COMPLETED -> type == null ? History.Outcome.COMPLETED : History.Outcome.RECEIVED;
+            case FINISHED -> History.Outcome.FINISHED;
+            case DUPLICATE -> History.Outcome.DUPLICATE;
+            case FAILED, OUT_OF_MEMORY, GAVE_UP, SKIPPED, POSTPONED -> History.Outcome.FAILED;
+        };
+        String text = !isFailure() ? type : type == null ? failure : type + ": " + failure;
+        return History.of(attempt.since(), tookMillis, ended, attempt.host(), text, trace);
+    }
+
+    /** How an attempt has ended. */
+    public enum Outcome {
+        COMPLETED,
+        /** The worker ends. */
+        FINISHED,
+        FAILED,
+        /** Counts as a crash, because the next attempt may end the process. */
+        OUT_OF_MEMORY,
+        /** Has failed for the last time. A turn pauses its worker, and a message becomes a dead letter. */
+        GAVE_UP,
+        /** A scheduled turn has failed for the last time, and the worker waits for its next turn. */
+        SKIPPED,
+        /** The idempotency key of the message was used before. */
+        DUPLICATE,
+        /** This instance cannot run the attempt now, such as for a message of an unknown type. The attempt does not count. */
+        POSTPONED
+    }
+}

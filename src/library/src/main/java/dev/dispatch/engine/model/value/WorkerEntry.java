@@ -1,0 +1,318 @@
+package dev.dispatch.engine.model.value;
+
+import dev.dispatch.engine.model.history.FailureGroup;
+import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.SortKeys;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fields of a worker of an application. Its name, its deadline and its number of turns are in the arrays of {@code EntryColumns}.
+ * {@code WorkerLifecycle} makes all changes. Times are in epoch milliseconds.
+ *
+ * <p>To add a field to a worker:
+ *
+ * <ol>
+ *   <li>Add a component here, to {@link #MERGE_ORDER} and to {@code EntryBuilder}. Replicas then get it. An older instance drops
+ *       it, and a missing field is read as zero or null, so let that value mean "none".
+ *   <li>Give it a place in {@code RowCodec}. The compiler finds the calls of the constructor, and {@code WorkerEntryTests}
+ *       checks the rest of these two steps.
+ *   <li>Set it in the transitions of {@code WorkerLifecycle}, and in {@code CrashSuspicion}, which holds and pauses workers after crashes.
+ *   <li>If it must survive a restart, add a column to {@code store.WorkerColumn}, and let the transition call {@code nextVersion}
+ *       and {@code changes.save}. Leave {@link #fingerprint} alone: it covers the version, and replicas of an older release must
+ *       compute the same marks.
+ * </ol>
+ *
+ * @param state as the application encodes it; a roster never decodes it
+ * @param version see {@code VersionClock}
+ * @param lastDueAt the deadline of the last committed turn; {@link #NO_TURN} before the first
+ * @param tookMillis the duration of the last attempt that had a result
+ * @param crashes how many attempts in a row have ended in a crash; see {@code CrashSuspicion}
+ * @param failure the last failure; null if no attempt has ever failed
+ * @param attempt the running attempt; null if there is none
+ * @param schedule see {@link Deadline#schedule}
+ * @param plannedAt see {@link Deadline#plannedAt}
+ * @param edit a checksum that changes whenever a call replaces the state; 0 at first. It is part of the id of a turn
+ * @param history null until the first attempt has ended
+ */
+@SuppressWarnings("ArrayRecordComponent") // compared by content
+public record WorkerEntry(
+        byte[] state,
+        long version,
+        long lastDueAt,
+        int tookMillis,
+        TurnHolds holds,
+        ManualRuns runs,
+        boolean paused,
+        int crashes,
+        @Nullable Failure failure,
+        @Nullable Attempt attempt,
+        long schedule,
+        long plannedAt,
+        int edit,
+
+        @Nullable History history) {
+    public static final int CRASHES_OF_A_SUSPECT = 2;
+
+    public static final long NO_TURN = Long.MIN_VALUE;
+
+    /** The greater entry wins a merge. The version decides, and the other fields break ties in the same way on all replicas. */
+    public static final Comparator<WorkerEntry> MERGE_ORDER = Comparator.comparingLong(WorkerEntry::version)
+            .thenComparingLong(entry -> entry.attempt == null ? 0 : entry.attempt.token())
+            .thenComparing(WorkerEntry::state, Arrays::compare)
+            .thenComparing(WorkerEntry::paused)
+            .thenComparingLong(WorkerEntry::heldUntil)
+            .thenComparing(WorkerEntry::holds, WorkerEntry::compareAsText)
+            .thenComparing(WorkerEntry::runs, WorkerEntry::compareAsText)
+            .thenComparingLong(WorkerEntry::lastDueAt)
+            .thenComparingLong(WorkerEntry::schedule)
+            .thenComparingLong(WorkerEntry::plannedAt)
+            .thenComparingInt(WorkerEntry::edit)
+            .thenComparingInt(WorkerEntry::crashes)
+            .thenComparingInt(WorkerEntry::tookMillis)
+            .thenComparing(entry -> String.valueOf(entry.failure))
+            .thenComparing(WorkerEntry::history, WorkerEntry::compareAsText);
+
+    public static final SortKeys<WorkerEntry> SORT_KEYS = new SortKeys<>(
+            WorkerEntry.class,
+            Map.of(
+                    "failures",
+                    WorkerEntry::failedAttempts,
+                    "health",
+                    entry -> -entry.failedAttempts(), // failing ones first, and names from A to Z
+                    "paused",
+                    entry -> entry.paused ? 1 : 0));
+
+    /**
+     * The failed attempts of a turn.
+     *
+     * @param attempts how many have failed in a row; 0 after a successful turn or an update
+     * @param dueAt the original deadline of the turn, which retries do not change
+     * @param since when the first attempt failed
+     * @param at when the last attempt failed
+     * @param message why the last attempt failed
+     * @param cause see {@link FailureGroup}; if 0 is given, the cause is derived from the message
+     */
+    public record Failure(int attempts, long dueAt, long since, long at, String message, long cause) {
+        /** Begins the message of a turn that has used up its attempts. It is stored, and tells such a pause from others. */
+        public static final String GAVE_UP = "Gave up after ";
+
+        /** Begins the message of a turn that has crashed too many instances. It is stored, like {@link #GAVE_UP}. */
+        public static final String CRASHED = "Paused, as an instance ended or ran out of memory during this turn, ";
+
+        public Failure {
+            cause = cause != 0 ? cause : FailureGroup.cause(0, message, "");
+        }
+
+        /** The message of a turn whose last attempt has failed for this reason. */
+        public static String gaveUpAfter(int attempts, String reason) {
+            return GAVE_UP + attempts + (attempts == 1 ? " attempt: " : " attempts: ") + reason;
+        }
+
+        /** Counts the running attempt of a worker as one more failure of its turn. */
+        public static Failure ofRunningAttempt(WorkerEntry entry, String message, long cause, long now) {
+            Failure last = entry.failure();
+            long dueAt = entry.turnDueAt(entry.runningAttempt().dueAt());
+            if (last == null || !entry.isFailing()) {
+                return new Failure(1, dueAt, now, now, message, cause);
+            }
+            int attempts = (int) Math.min(Integer.MAX_VALUE, last.attempts + 1L);
+            return new Failure(attempts, dueAt, last.since, now, message, cause);
+        }
+
+        /** Resets the count of attempts, and so the backoff. The rest stays visible as the worker's last failure. */
+        public static @Nullable Failure resolved(@Nullable Failure last) {
+            return last == null || last.attempts == 0
+                    ? last
+                    : new Failure(0, last.dueAt, last.since, last.at, last.message, last.cause);
+        }
+    }
+
+    /**
+     * A running attempt.
+     *
+     * @param token a fencing token: the roster accepts only a result with this token
+     * @param turnKey a hash of what the attempt starts from: the turn, the state and the message
+     * @param process the process that runs the attempt
+     * @param dueAt the deadline of this attempt. For a message, that of the next scheduled attempt
+     * @param since when the roster handed it out
+     * @param trace see {@link NewWorker#trace}; null after the first turn
+     * @param message the message to handle; null for a scheduled turn
+     * @param isRepeat whether the roster has the idempotency key of the message. If not, the store may still have it
+     */
+    public record Attempt(
+            long token,
+            long turnKey,
+            UUID process,
+            String host,
+            long dueAt,
+            long since,
+            @Nullable String trace,
+            @Nullable Envelope message,
+            boolean isRepeat) {
+        private static final UUID NONE = new UUID(0, 0);
+        private static final Envelope ANY_MESSAGE = new Envelope(
+                new Message(NONE, "", "", new byte[0], null, 0, null, null), 0, Envelope.Status.WAITING, 0);
+
+        /** An attempt as the store keeps it. {@code WorkerRoster.finishLoad} ends it. */
+        public static Attempt stored(String host, long dueAt, long since, boolean isReceiving) {
+            return new Attempt(0, 0, NONE, host, dueAt, since, null, isReceiving ? ANY_MESSAGE : null, false);
+        }
+    }
+
+    /**
+     * When a worker is due, and why. Times are in epoch milliseconds.
+     *
+     * @param at when its next turn is due; {@link Roster#NEVER} if none is
+     * @param schedule the fingerprint of the worker's schedule when the deadline was set; {@link #UNKNOWN} if an
+     *     earlier version has stored the worker
+     * @param plannedAt the time that the schedule gave. It is later than {@code at} while an extra turn is due. If a
+     *     turn has chosen the deadline, it is only a placeholder that differs from {@code at}
+     */
+    public record Deadline(long at, long schedule, long plannedAt) {
+        public static final long UNKNOWN = 0;
+
+        /** A deadline that a schedule has given. */
+        public static Deadline planned(long at, long schedule) {
+            return new Deadline(at, schedule, at);
+        }
+
+        /** A deadline that overrides a schedule. */
+        public static Deadline chosen(long at, long schedule) {
+            return new Deadline(at, schedule, at == Roster.NEVER ? NO_TURN : Roster.NEVER);
+        }
+
+        public boolean isPlanned() {
+            return at == plannedAt;
+        }
+    }
+
+    /** The entry of a new worker. */
+    public WorkerEntry(byte[] state, Deadline first, long now) {
+        this(
+                state,
+                now,
+                NO_TURN,
+                0,
+                TurnHolds.NONE,
+                ManualRuns.NONE,
+                false,
+                0,
+                null,
+                null,
+                first.schedule(),
+                first.plannedAt(),
+                0,
+                null);
+    }
+
+    /** The entry of a worker of a {@code WorkerRoster}. */
+    public static WorkerEntry of(WorkerSnapshot worker) {
+        return (WorkerEntry) worker.state();
+    }
+
+    private static int compareAsText(@Nullable Record a, @Nullable Record b) {
+        return Objects.equals(a, b) ? 0 : String.valueOf(a).compareTo(String.valueOf(b));
+    }
+
+    /** Compares the state by content, so that an owner and its backups find the same duplicates in a merge. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof WorkerEntry entry
+                && MERGE_ORDER.compare(this, entry) == 0
+                && (attempt == null) == (entry.attempt == null);
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(version);
+    }
+
+    /**
+     * The value that a compare-and-set checks. It includes the state, because both sides of a split can reach the same
+     * version.
+     */
+    public long revision() {
+        return version ^ ((long) Arrays.hashCode(state) << Integer.SIZE);
+    }
+
+    /** A hash of this entry for the {@link Mark}, which is the same in all processes. */
+    public long fingerprint() {
+        return Mark.mix(
+                Mark.mix(Mark.mix(version, checksumWith(state)), lastDueAt), 2L * failedAttempts() + (paused ? 1 : 0));
+    }
+
+    /** How many attempts of the present turn have failed. */
+    public int failedAttempts() {
+        return failure == null ? 0 : failure.attempts();
+    }
+
+    /** No attempt begins before this time. */
+    public long heldUntil() {
+        return holds.until();
+    }
+
+    public boolean isFailing() {
+        return failedAttempts() > 0;
+    }
+
+    /** Whether the worker is paused because its turn has used up its attempts. */
+    public boolean hasGivenUp() {
+        return paused && hasUsedUpAttempts();
+    }
+
+    /** Whether the present turn has no attempts left. Unless the worker is paused, its handler runs next. */
+    public boolean hasUsedUpAttempts() {
+        return failure != null && isFailing() && failure.message().startsWith(Failure.GAVE_UP);
+    }
+
+    /** Whether the running attempt handles a message. */
+    public boolean isReceiving() {
+        return attempt != null && attempt.message() != null;
+    }
+
+    /** Whether this worker is suspected of crashing instances; see {@code CrashSuspicion}. */
+    public boolean isSuspect() {
+        return crashes >= CRASHES_OF_A_SUSPECT;
+    }
+
+    /** The deadline of the present turn; {@code dueAt} is that of its next or running attempt. */
+    public long turnDueAt(long dueAt) {
+        return failure != null && isFailing() ? failure.dueAt() : dueAt;
+    }
+
+    /** The deadline of the present turn with its reasons; {@code dueAt} is as for {@link #turnDueAt}. */
+    public Deadline deadline(long dueAt) {
+        return new Deadline(turnDueAt(dueAt), schedule, plannedAt);
+    }
+
+    /**
+     * The time from which an attempt with this deadline counts as late. That is never before the worker's last change.
+     */
+    public long dueSince(long dueAt) {
+        return Math.max(dueAt, version);
+    }
+
+    /** Must only be called while the worker is running. */
+    public Attempt runningAttempt() {
+        return Objects.requireNonNull(attempt);
+    }
+
+    /** Chains a state to the checksum in {@link #edit}. */
+    public int checksumWith(byte[] nextState) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(ByteBuffer.allocate(Integer.BYTES).putInt(edit).array());
+        checksum.update(nextState);
+        return (int) checksum.getValue();
+    }
+}

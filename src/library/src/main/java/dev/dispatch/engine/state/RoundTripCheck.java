@@ -1,0 +1,217 @@
+package dev.dispatch.engine.state;
+
+import dev.dispatch.engine.state.ComparedFields.ComparedField;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ReflectionUtils;
+import tools.jackson.databind.ObjectMapper;
+
+/**
+ * Compares a state with the copy that was read from its JSON, field by field. It trusts {@code equals} only for values that Jackson writes
+ * as a whole, because a class may have none, or one that compares only ids.
+ */
+final class RoundTripCheck {
+    private final ComparedFields fields;
+    private final ObjectMapper mapper;
+
+    RoundTripCheck(ComparedFields fields, ObjectMapper mapper) {
+        this.fields = fields;
+        this.mapper = mapper;
+    }
+
+    /** Returns the first difference that {@link RoundTripTolerance} does not allow, or null. */
+    @Nullable
+    RoundTripDifference between(@Nullable Object state, @Nullable Object copy) {
+        return new Walk().compare(state, copy, Set.of());
+    }
+
+    private final class Walk {
+        /** The objects that were or are being compared, with their copies. This ends the cycles that {@code @JsonIdentityInfo} allows. */
+        private @Nullable IdentityHashMap<Object, Object> visited;
+
+        @Nullable
+        RoundTripDifference compare(@Nullable Object value, @Nullable Object copy, Set<String> excluded) {
+            if (value == copy || ((value instanceof String || value instanceof Number) && value.equals(copy))) {
+                return null;
+            }
+            if (value == null || copy == null) {
+                return differenceUnless(false, value, copy);
+            }
+            if (value instanceof Collection<?> elements && copy instanceof Collection<?> others) {
+                return compareCollections(elements, others, excluded);
+            }
+            if (value instanceof Map<?, ?> map && copy instanceof Map<?, ?> other) {
+                return compareMaps(map, other, excluded);
+            }
+            if (value instanceof Object[] elements && copy instanceof Object[] others) {
+                return compareCollections(Arrays.asList(elements), Arrays.asList(others), excluded);
+            }
+            if (value instanceof Map.Entry<?, ?> entry && copy instanceof Map.Entry<?, ?> other) {
+                RoundTripDifference key = compare(entry.getKey(), other.getKey(), excluded);
+                return key != null ? key : compare(entry.getValue(), other.getValue(), excluded);
+            }
+            if (value instanceof Optional<?> optional && copy instanceof Optional<?> other) {
+                return compare(optional.orElse(null), other.orElse(null), excluded);
+            }
+            if (value instanceof AtomicReference<?> reference && copy instanceof AtomicReference<?> other) {
+                return compare(reference.get(), other.get(), excluded);
+            }
+            List<ComparedField> kept = isSameClass(value, copy) ? fields.of(copy.getClass()) : null;
+            if (kept != null) {
+                return compareFields(value, copy, kept, excluded);
+            }
+            return differenceUnless(Objects.deepEquals(value, copy) || hasSameJson(value, copy), value, copy);
+        }
+
+        private static boolean isSameClass(Object value, Object copy) {
+            Class<?> type = value.getClass();
+            return type == copy.getClass() || (type.isAnonymousClass() && type.getSuperclass() == copy.getClass());
+        }
+
+        private static @Nullable RoundTripDifference differenceUnless(
+                boolean isSame, @Nullable Object value, @Nullable Object copy) {
+            return isSame || RoundTripTolerance.allows(value, copy) ? null : new RoundTripDifference(value, copy);
+        }
+
+        /**
+         * Compares values by their JSON if their fields are hidden and they have no {@code equals}, such as {@code AtomicLong} and {@code
+         * Pattern}.
+         */
+        private boolean hasSameJson(Object value, Object copy) {
+            Class<?> type = value.getClass();
+            if (type != copy.getClass() || type.isArray() || ComparedFields.hasEquals(type)) {
+                return false;
+            }
+            String json = mapper.writeValueAsString(value);
+            return (type == Object.class || !json.equals("{}")) && json.equals(mapper.writeValueAsString(copy));
+        }
+
+        private @Nullable RoundTripDifference compareFields(
+                Object value, Object copy, List<ComparedField> kept, Set<String> excluded) {
+            if (!(value instanceof Record)) {
+                visited = visited == null ? new IdentityHashMap<>() : visited;
+                if (visited.put(value, copy) == copy) {
+                    return null;
+                }
+            }
+            for (ComparedField field : kept) {
+                RoundTripDifference difference =
+                        excluded.contains(field.normalizedName()) ? null : compareField(field, value, copy);
+                if (difference != null) {
+                    if (visited != null) {
+                        visited.remove(value);
+                    }
+                    return difference.inField(value.getClass(), field.field().getName());
+                }
+            }
+            return null;
+        }
+
+        private @Nullable RoundTripDifference compareField(ComparedField field, Object owner, Object ownersCopy) {
+            Object value = ReflectionUtils.getField(field.field(), owner);
+            Object copy = ReflectionUtils.getField(field.field(), ownersCopy);
+            if ((value == null) != (copy == null) && field.accessor() != null) {
+                // The getter may fill the field on demand, or have a default
+                value = field.accessor().getValue(owner);
+                copy = field.accessor().getValue(ownersCopy);
+            }
+            return compare(value, copy, field.excludedInside());
+        }
+
+        private @Nullable RoundTripDifference compareCollections(
+                Collection<?> elements, Collection<?> others, Set<String> excluded) {
+            if (elements.size() != others.size()) {
+                return new RoundTripDifference(elements, others);
+            }
+            boolean isSorted = elements instanceof SortedSet && others instanceof SortedSet;
+            boolean isOrdered = (elements instanceof List || elements instanceof Deque) && !(others instanceof Set);
+            Iterator<?> copies = isOrdered || isSorted
+                    ? others.iterator()
+                    : counterparts(elements, others, excluded).iterator();
+            int index = 0;
+            for (Object element : elements) {
+                RoundTripDifference difference = compare(element, copies.next(), excluded);
+                if (difference != null) {
+                    return isSorted ? new RoundTripDifference(elements, others) : difference.at(index);
+                }
+                index++;
+            }
+            return null;
+        }
+
+        private @Nullable RoundTripDifference compareMaps(Map<?, ?> map, Map<?, ?> other, Set<String> excluded) {
+            if (map.size() != other.size()) {
+                return new RoundTripDifference(map, other);
+            }
+            boolean isSorted = map instanceof SortedMap && other instanceof SortedMap;
+            Iterator<?> keys =
+                    (isSorted ? other.keySet() : counterparts(map.keySet(), other.keySet(), excluded)).iterator();
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                Object key = keys.next();
+                RoundTripDifference difference = compare(entry.getKey(), key, excluded);
+                if (difference != null && isSorted) {
+                    return new RoundTripDifference(map, other);
+                }
+                difference = difference != null ? difference : compare(entry.getValue(), other.get(key), excluded);
+                if (difference != null) {
+                    return difference.at(entry.getKey());
+                }
+            }
+            return null;
+        }
+
+        /** Returns the copies in the order of the elements. An element without an equal copy is paired with a copy that is left over. */
+        private List<@Nullable Object> counterparts(
+                Collection<?> elements, Collection<?> others, Set<String> excluded) {
+            List<@Nullable Object> copies = new ArrayList<>(others);
+            Map<@Nullable Object, Integer> indexes = new HashMap<>();
+            for (int index = 0; index < copies.size(); index++) {
+                indexes.put(copies.get(index), index);
+            }
+            BitSet taken = new BitSet();
+            List<Integer> matches = new ArrayList<>(copies.size());
+            for (Object element : elements) {
+                int match = indexes.getOrDefault(element, -1);
+                if (match < 0 || taken.get(match)) {
+                    match = search(element, copies, taken, excluded);
+                }
+                if (match >= 0) {
+                    taken.set(match);
+                }
+                matches.add(match);
+            }
+            List<@Nullable Object> counterparts = new ArrayList<>(copies.size());
+            for (int match : matches) {
+                int index = match >= 0 ? match : taken.nextClearBit(0);
+                taken.set(index);
+                counterparts.add(copies.get(index));
+            }
+            return counterparts;
+        }
+
+        private int search(
+                @Nullable Object element, List<@Nullable Object> copies, BitSet taken, Set<String> excluded) {
+            for (int index = taken.nextClearBit(0); index < copies.size(); index = taken.nextClearBit(index + 1)) {
+                if (compare(element, copies.get(index), excluded) == null) {
+                    return index;
+                }
+            }
+            return -1;
+        }
+    }
+}

@@ -1,0 +1,318 @@
+package dev.dispatch.engine.state;
+
+import dev.dispatch.worker.Workers;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.function.SingletonSupplier;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.InvalidFormatException;
+import tools.jackson.databind.exc.ValueInstantiationException;
+
+/**
+ * Writes the states of a kind as JSON. A state comes back equal, or writing it fails. A stored value is read exactly, or reading it fails.
+ * Fields that only another version of the application knows stay as they are. Thread-safe.
+ */
+public final class StateCodec<S> {
+    private static final Pattern LINE_BREAK = Pattern.compile("\\s*\\R\\s*");
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    /** A state that was read, with what {@link #write(Object, Decoded)} must keep of its JSON. */
+    public static final class Decoded<S> {
+        private final S state;
+        private final byte[] json;
+        private final ReadReport report;
+
+        private Decoded(S state, byte[] json, ReadReport report) {
+            this.state = state;
+            this.json = json;
+            this.report = report;
+        }
+
+        public S state() {
+            return state;
+        }
+    }
+
+    /** What errors call the values, such as "state". */
+    private final String noun;
+
+    private final Class<?> type;
+    private final ComparedFields fields = new ComparedFields();
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private final RoundTripCheck comparison;
+    private final ObjectWriter exactWriter;
+    private final ObjectWriter applicationWriter;
+    private final SingletonSupplier<ObjectWriter> filteringWriter;
+    private final ObjectReader reader;
+
+    /** Checks the names of every object, which is too slow for every read. */
+    private final ObjectReader nameCheckingReader;
+
+    /** Takes the names of fields, the serializers and the modules from the application's mapper. */
+    public StateCodec(ObjectMapper mapper, JavaType type) {
+        this(mapper, type, false);
+    }
+
+    StateCodec(ObjectMapper mapper, JavaType type, boolean isMessage) {
+        this.noun = isMessage ? "message" : "state";
+        ObjectMapper exact = ExactMapper.from(mapper, type, fields, new FieldNameInspector(false), !isMessage);
+        this.type = type.getRawClass();
+        this.comparison = new RoundTripCheck(fields, exact);
+        this.exactWriter = exact.writerFor(type);
+        this.applicationWriter = mapper.writerFor(type).without(SerializationFeature.INDENT_OUTPUT);
+        this.filteringWriter = SingletonSupplier.of(() -> ExactMapper.from(
+                        ComputedGetterFilter.addTo(mapper), type, fields, new FieldNameInspector(false), !isMessage)
+                .writerFor(type));
+        this.reader = exact.readerFor(type);
+        this.nameCheckingReader = ExactMapper.from(mapper, type, fields, new FieldNameInspector(true), !isMessage)
+                .readerFor(type);
+    }
+
+    /** Throws an {@link IllegalStateException} if the JSON does not fit the type, or spells its fields in another way. */
+    public Decoded<S> read(byte[] json) {
+        ReadReport report = new ReadReport();
+        S state;
+        try {
+            state = parse(reader, json, report);
+        } catch (RuntimeException e) {
+            String namingMismatch = namingMismatch(json);
+            throw new IllegalStateException(
+                    namingMismatch != null ? namingMismatch : cannotRead(reason(e) + remedyForConstant(e)), e);
+        }
+        String namingMismatch = report.needsNameCheck() ? namingMismatch(json) : null;
+        if (namingMismatch != null) {
+            throw new IllegalStateException(namingMismatch);
+        }
+        String loss = report.hasLoss() ? report.lossBeyond(reportOfOwnJson(state)) : null;
+        if (loss != null) {
+            throw new IllegalStateException(cannotRead(loss));
+        }
+        return new Decoded<>(state, json, report);
+    }
+
+    /**
+     * Reads JSON that a person has edited. Throws an {@link IllegalArgumentException} if it does not fit the type, or if
+     * a part of it would be lost.
+     */
+    public Decoded<S> readEdited(byte[] json, byte[] before) {
+        EditedJson edit = new EditedJson(json);
+        Decoded<S> edited;
+        try {
+            edited = read(json);
+        } catch (IllegalStateException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+        String loss = edit.findLoss(edited.report, before, write(edited.state));
+        if (loss != null) {
+            throw new IllegalArgumentException(cannotKeep(loss));
+        }
+        return edited;
+    }
+
+    /** Returns the line with which {@link #read} refuses a state of another naming strategy, or null for any other JSON. */
+    public @Nullable String namingMismatch(byte[] json) {
+        String namingMismatch = inspect(json).namingMismatch();
+        return namingMismatch == null ? null : cannotRead(namingMismatch);
+    }
+
+    /** Reports all that it can find out, even if a constructor throws. */
+    ReadReport inspect(byte[] json) {
+        ReadReport report = new ReadReport();
+        try {
+            var unused = parse(nameCheckingReader, json, report);
+        } catch (RuntimeException e) {
+            // The names were checked before a constructor could miss a value. Other failures are for read to report
+        }
+        return report;
+    }
+
+    /** Reports what only seems to come from another version, because the serializers of this version write it, too. */
+    private ReadReport reportOfOwnJson(S state) {
+        ReadReport report = new ReadReport();
+        try {
+            var unused = parse(reader, write(state), report);
+        } catch (IllegalArgumentException | JacksonException e) {
+            // This version cannot have written the state, so the caller reports all that it has found
+        }
+        return report;
+    }
+
+    /** Returns the names of the fields that the JSON had, at any depth, and that only another version of the application knows. */
+    List<String> unknownFields(Decoded<S> decoded) {
+        if (!decoded.report.hasUnknown()) {
+            return List.of();
+        }
+        Set<String> own = reportOfOwnJson(decoded.state).unknown();
+        return decoded.report.unknown().stream()
+                .filter(field -> !own.contains(field))
+                .toList();
+    }
+
+    /** Whether the JSON has this state, perhaps with the elements of a set in another order. False if it cannot be read. */
+    public boolean isEqual(S state, byte[] json) {
+        try {
+            S other = read(json).state();
+            // Both ways, as a comparison allows a copy to have a coarser time
+            return comparison.between(state, other) == null && comparison.between(other, state) == null;
+        } catch (IllegalStateException unreadable) {
+            return false;
+        }
+    }
+
+    /** Throws an {@link IllegalArgumentException} if the state would not come back as it is. */
+    public byte[] write(S state) {
+        return writeChecked(state, null);
+    }
+
+    /** Writes a new state, and carries over the unknown fields of the state {@code before}. */
+    public byte[] write(S state, Decoded<S> before) {
+        return writeChecked(state, before.report.hasUnknown() || before.report.hasDefaults() ? before : null);
+    }
+
+    /** Writes a message without what only its getters compute, unless it then would not come back as it is. */
+    byte[] writeWithoutComputed(S message) {
+        byte[] filtered;
+        try {
+            filtered = writeChecked(filteringWriter.obtain(), message, null);
+        } catch (IllegalArgumentException refusal) {
+            return write(message); // a deserializer of the application may need a computed field
+        }
+        // The check does not see an excluded field, whose value may travel through a getter
+        return fields.skipsFields() && needsGetters(message, filtered) ? write(message) : filtered;
+    }
+
+    private boolean needsGetters(S message, byte[] filtered) {
+        return ComputedGetterFilter.losesData(
+                withGetters(() -> message), filtered, json -> withGetters(() -> parse(reader, json, new ReadReport())));
+    }
+
+    /** Returns an empty array if a getter throws. That is no error, because the message need not store that getter. */
+    private byte[] withGetters(Supplier<S> message) {
+        try {
+            return JsonBuffers.write(exactWriter, message.get());
+        } catch (JacksonException e) {
+            log.debug("Cannot copy the message {} with its getters", type.getSimpleName(), e);
+            return new byte[0];
+        }
+    }
+
+    private byte[] writeChecked(S state, @Nullable Decoded<S> before) {
+        try {
+            return writeChecked(exactWriter, state, before);
+        } catch (IllegalArgumentException refusal) {
+            // A deserializer or setter of the application may accept only what the application's mapper writes
+            try {
+                return writeChecked(applicationWriter, state, before);
+            } catch (IllegalArgumentException e) {
+                refusal.addSuppressed(e);
+                throw refusal;
+            }
+        }
+    }
+
+    private byte[] writeChecked(ObjectWriter writer, S state, @Nullable Decoded<S> before) {
+        byte[] json;
+        try {
+            json = before == null ? JsonBuffers.write(writer, state) : carryOver(writer, state, before);
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(
+                    cannotKeep("it cannot be written: %s. Mend that field or getter, or mark it with @JsonIgnore"
+                            .formatted(reason(e))),
+                    e);
+        }
+        RoundTripDifference difference;
+        try {
+            difference = comparison.between(state, parse(reader, json, new ReadReport()));
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(cannotKeep("it cannot be read back: " + reasonAndRemedy(e)), e);
+        }
+        if (difference != null) {
+            throw new IllegalArgumentException(cannotKeep(difference.describe()));
+        }
+        return json;
+    }
+
+    private byte[] carryOver(ObjectWriter writer, S state, Decoded<S> before) {
+        UnknownFields unknown = new UnknownFields(writer, before.report);
+        // The turn may have changed the former state in place, so that state is read again
+        byte[] json = unknown.carryOver(before.json, parse(reader, before.json, new ReadReport()), state);
+        if (unknown.lost() != null && !hasWarned.getAndSet(true)) {
+            log.warn(
+                    "Cannot tell whether an element in {} was changed or removed, so it loses '{}', which this version does not know."
+                            + " Give the elements a unique field 'id', or name a removed field in @JsonIgnoreProperties",
+                    type.getSimpleName(),
+                    unknown.lost());
+        }
+        return json;
+    }
+
+    private S parse(ObjectReader reader, byte[] json, ReadReport report) {
+        try (JsonParser parser = ExactDecimals.parser(JsonBuffers.parser(reader, json))) {
+            return report.during(() -> reader.readValue(parser));
+        }
+    }
+
+    private String cannotRead(String reason) {
+        return oneLine("Cannot read the %s as %s: %s".formatted(noun, type.getSimpleName(), reason));
+    }
+
+    private String cannotKeep(String reason) {
+        return oneLine("Cannot keep the %s %s: %s".formatted(noun, type.getSimpleName(), reason));
+    }
+
+    private static String oneLine(String text) {
+        return LINE_BREAK.matcher(text).replaceAll(" ");
+    }
+
+    private static String reasonAndRemedy(RuntimeException failure) {
+        if (failure instanceof InvalidDefinitionException e && e.getType() != null) {
+            Class<?> unreadable = e.getType().getRawClass();
+            if (e.getType().isAbstract() && unreadable.getName().startsWith("java.")) {
+                return "%s%s is abstract. Declare a concrete type, or mark the field with @JsonIgnore"
+                        .formatted(path(e), unreadable.getSimpleName());
+            }
+            if (e.getType().isAbstract()) {
+                return "%s%s is abstract, and the JSON names no subtype. Annotate it with @JsonTypeInfo(use = Id.SIMPLE_NAME)%s"
+                        .formatted(
+                                path(e), unreadable.getSimpleName(), unreadable.isSealed() ? "" : " and @JsonSubTypes");
+            }
+            return reason(e) + ". " + RoundTripDifference.remedyFor(unreadable);
+        }
+        return reason(failure) + ". Use a value that Jackson can read, or mark the field with @JsonIgnore";
+    }
+
+    private static String remedyForConstant(RuntimeException failure) {
+        boolean isConstant = (failure instanceof InvalidFormatException format
+                        && format.getTargetType() != null
+                        && format.getTargetType().isEnum())
+                || (failure instanceof ValueInstantiationException creation
+                        && creation.getType().isEnumType());
+        return isConstant ? ". If the constant was renamed or removed, name it in @JsonAlias on another constant" : "";
+    }
+
+    private static String reason(RuntimeException failure) {
+        return failure instanceof JacksonException e ? path(e) + e.getOriginalMessage() : failure.toString();
+    }
+
+    private static String path(JacksonException failure) {
+        StringBuilder path = new StringBuilder();
+        for (JacksonException.Reference step : failure.getPath()) {
+            path.append(step.getPropertyName() != null ? "." + step.getPropertyName() : "[" + step.getIndex() + "]");
+        }
+        return path.isEmpty() ? "" : RoundTripDifference.shorten(path.toString()) + ": ";
+    }
+}
