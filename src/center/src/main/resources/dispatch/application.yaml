@@ -128,7 +128,7 @@ logging:
     com.hazelcast.map.impl.operation.MapClearExpiredOperation: ${logging.hidden:error} # expiry meets a migration, and runs again later
     com.hazelcast.internal.partition.PartitionServiceProxy: ${logging.hidden:error} # a center leaves while BackupSafety asks it
     com.hazelcast.internal.cluster.impl.MembershipManager: ${logging.hidden:error} # a center that left is suspected to be dead
-    com.hazelcast.internal.cluster.ClusterService: ${logging.hidden:error} # the oldest center leaves, or a split heals; MemberLifecycle logs one line
+    com.hazelcast.internal.cluster.ClusterService: ${logging.hidden:error} # the oldest center leaves, or a split heals; MergeListener logs one line
     com.hazelcast.internal.cluster.impl.operations.MergeClustersOp: ${logging.hidden:error} # a split heals
     com.hazelcast.internal.cluster.impl.MulticastService: ${logging.hidden:error} # each search without a network
     com.hazelcast.instance.impl.Node: ${logging.hidden:error} # other centers of this machine use the first ports

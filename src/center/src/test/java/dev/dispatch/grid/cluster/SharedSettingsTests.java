@@ -49,15 +49,15 @@ class SharedSettingsTests extends SharedClusterTest {
         TestCenter youngest = cluster.centers().get(2);
         List<StartRefusedException> refusals = youngest.events(StartRefusedException.class);
         LocalInstance self = youngest.centers().instances().self();
-        MemberLifecycle membership = youngest.bean(MemberLifecycle.class);
+        MergeListener merges = youngest.bean(MergeListener.class);
 
         ReflectionTestUtils.setField(self, "name", cluster.centers().get(0).city());
-        membership.rejoin(self);
+        merges.renewClaim();
         ReflectionTestUtils.setField(
                 youngest.hazelcast().getCluster().getLocalMember(),
                 "attributes",
                 new ConcurrentHashMap<>(Map.of("DISPATCH_CLUSTER_BACKUPS", "3")));
-        membership.rejoin(self);
+        merges.renewClaim();
         youngest.crash();
 
         assertThat(refusals)
