@@ -2,10 +2,10 @@ package dev.dispatch;
 
 import static dev.dispatch.testing.SettingTables.documentedSettings;
 import static dev.dispatch.testing.SettingTables.settings;
-import static dev.dispatch.testing.SettingTables.settingsWithoutARecord;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.turn.LibrarySetting;
 import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.grid.settings.DispatchProperties;
 import java.io.File;
@@ -173,7 +173,8 @@ class DocumentationTest {
     void referenceHasTheSettingsAndDefaultsOfTheLibrary() {
         Map<String, String> settings = new HashMap<>(settings("dispatch", DispatchProperties.class));
         settings.putAll(settings("dispatch.workers.<kind>", WorkerSettings.class));
-        settings.putAll(settingsWithoutARecord());
+        LibrarySetting.ALL.forEach(
+                each -> settings.put(each.name(), each.byDefault().toString()));
         // The default depends on the application
         settings.put("dispatch.cluster.name", "");
         // The former names have a table of their own

@@ -14,7 +14,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Reads settings with their defaults, from the tables of the manual and from the code. */
 public final class SettingTables {
@@ -34,19 +33,6 @@ public final class SettingTables {
                             : Map.of(name, defaultOf(parameter)));
         }
         return settings;
-    }
-
-    /** The names and defaults of the settings that only the metadata for IDEs declares. */
-    public static Map<String, String> settingsWithoutARecord() {
-        return JsonMapper.shared()
-                .readTree(
-                        new File("src/grid/src/main/resources/META-INF/additional-spring-configuration-metadata.json"))
-                .path("properties")
-                .valueStream()
-                .filter(setting -> setting.path("type").asString("").startsWith("java.lang."))
-                .collect(toMap(
-                        setting -> setting.path("name").asString(),
-                        setting -> setting.path("defaultValue").asString("")));
     }
 
     private static String defaultOf(Parameter parameter) {

@@ -3,15 +3,17 @@ package dev.dispatch.starter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.turn.LibrarySetting;
 import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.SettingNames;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AutoClose;
@@ -79,20 +81,15 @@ class JarIT {
         JsonNode metadata = JsonMapper.shared().readTree(read("META-INF/spring-configuration-metadata.json"));
         JsonNode properties = metadata.get("properties");
 
-        assertThat(properties.findValuesAsString("name"))
-                .containsExactlyInAnyOrderElementsOf(Stream.concat(
-                                SettingNames.of(DispatchProperties.class).stream(),
-                                Stream.of(
-                                        "enabled",
-                                        "caller-only",
-                                        "recurring-kind",
-                                        "web.enabled",
-                                        "web.path",
-                                        "web.role",
-                                        "web.local",
-                                        "web.trace-url",
-                                        "workers"))
-                        .map(name -> "dispatch." + name)
+        List<String> names = new ArrayList<>(List.of("dispatch.workers"));
+        SettingNames.of(DispatchProperties.class).forEach(name -> names.add("dispatch." + name));
+        LibrarySetting.ALL.forEach(setting -> names.add(setting.name()));
+        assertThat(properties.findValuesAsString("name")).containsExactlyInAnyOrderElementsOf(names);
+        assertThat(properties)
+                .extracting(each -> each.path("name").asString() + "="
+                        + each.path("defaultValue").asString(""))
+                .containsAll(LibrarySetting.ALL.stream()
+                        .map(setting -> setting.name() + "=" + setting.byDefault())
                         .toList());
         // An IDE completes the settings of a kind from this type
         assertThat(properties.findValuesAsString("type"))

@@ -36,20 +36,9 @@ public final class UnknownSettings {
             Environment environment,
             List<String> kinds,
             Class<?> kindSettings,
-            List<ConfigurationPropertyName> jobSettings) {
+            List<ConfigurationPropertyName> otherSettings) {
         UnknownSettings settings = new UnknownSettings(kinds);
-        settings.add(
-                DISPATCH,
-                List.of(
-                        "enabled",
-                        "caller-only",
-                        "recurring-kind",
-                        "web.enabled",
-                        "web.path",
-                        "web.role",
-                        "web.local",
-                        "web.trace-url"));
-        settings.known.addAll(jobSettings);
+        settings.known.addAll(otherSettings);
         kinds.forEach(kind -> settings.add(SettingNames.ofKind(kind), SettingNames.of(kindSettings)));
         settings.warn(environment);
     }

@@ -1,9 +1,10 @@
 package dev.dispatch.engine.boot;
 
-import static dev.dispatch.engine.boot.WorkersAutoConfiguration.bind;
+import static dev.dispatch.engine.turn.LibrarySetting.bind;
 
 import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.membership.Overview;
+import dev.dispatch.engine.turn.LibrarySetting;
 import dev.dispatch.engine.turn.TestEnvironment;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.cluster.MicrometerMeters;
@@ -88,8 +89,7 @@ final class EngineContext extends AnnotationConfigApplicationContext {
         new TestIsolation(test).apply(this);
         properties =
                 bind(getEnvironment(), "dispatch", DispatchProperties.class).get();
-        isCallerOnly =
-                bind(getEnvironment(), "dispatch.caller-only", Boolean.class).orElse(false);
+        isCallerOnly = LibrarySetting.CALLER_ONLY.valueIn(getEnvironment());
         boolean hasMicrometer = ClassUtils.isPresent(
                 "io.micrometer.core.instrument.MeterRegistry", getClass().getClassLoader());
         meters = SingletonSupplier.of(() -> hasMicrometer ? MicrometerMeters.of(application) : Meters.NONE);

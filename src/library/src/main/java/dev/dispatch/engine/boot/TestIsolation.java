@@ -4,6 +4,7 @@ import com.hazelcast.config.AdvancedNetworkConfig;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.instance.EndpointQualifier;
+import dev.dispatch.engine.turn.LibrarySetting;
 import dev.dispatch.engine.turn.TestEnvironment;
 import dev.dispatch.grid.member.MemberConfigCustomizer;
 import dev.dispatch.worker.Workers;
@@ -30,7 +31,7 @@ record TestIsolation(TestEnvironment test) {
             return;
         }
         Map<String, Object> settings = new HashMap<>(Map.of(
-                "dispatch.caller-only",
+                LibrarySetting.CALLER_ONLY.name(),
                 false,
                 "dispatch.bind-address",
                 "127.0.0.1",

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.boot;
 
 import com.hazelcast.core.LifecycleService;
+import dev.dispatch.engine.turn.LibrarySetting;
 import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Handover;
@@ -57,8 +58,8 @@ record TurnShutdown(Collection<? extends TurnLoop<?>> kinds, Handover handover, 
         kinds.forEach(TurnLoop::beginStop);
         awaitHandover();
         kinds.forEach(TurnLoop::endTurns);
-        Duration timeout = WorkersAutoConfiguration.bind(settings, TIMEOUT_SETTING, Duration.class)
-                .orElse(DEFAULT_TIMEOUT);
+        Duration timeout =
+                LibrarySetting.bind(settings, TIMEOUT_SETTING, Duration.class).orElse(DEFAULT_TIMEOUT);
         // With too few instances, rosters accept no results, so the turns would be repeated anyway
         if (handover.drainWhile(() -> await(this::haveTurnsEnded, timeout, gate::hasEnoughInstances))) {
             return;

@@ -3,11 +3,11 @@ package dev.dispatch.engine.boot;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.call.WorkersRegistrar;
 import dev.dispatch.engine.call.testkit.ManualClock;
+import dev.dispatch.engine.turn.LibrarySetting;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.engine.turn.recurring.JobSettings;
 import dev.dispatch.engine.turn.recurring.RecurringMethod;
-import dev.dispatch.grid.settings.InvalidSettingsException;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.UnknownSettings;
 import dev.dispatch.worker.Recurring;
@@ -16,6 +16,7 @@ import dev.dispatch.worker.Workers;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -28,9 +29,6 @@ import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.boot.context.properties.bind.BindException;
-import org.springframework.boot.context.properties.bind.BindResult;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -77,14 +75,6 @@ class WorkersAutoConfiguration {
         return new StorePause(engine, application);
     }
 
-    static <T> BindResult<T> bind(Environment settings, String name, Class<T> type) {
-        try {
-            return Binder.get(settings).bind(name, type);
-        } catch (BindException e) {
-            throw InvalidSettingsException.of(e);
-        }
-    }
-
     @Bean
     static WorkersRegistrar workersRegistrar(Environment settings, ListableBeanFactory beans) {
         requireSpringBoot4();
@@ -93,15 +83,16 @@ class WorkersAutoConfiguration {
                 kinds -> {
                     if (isEnabled(settings)) {
                         UnknownSettings.warnInApplication(
-                                settings, kinds, WorkerSettings.class, jobSettings(settings, beans));
+                                settings, kinds, WorkerSettings.class, otherSettings(settings, beans));
                     }
                 },
                 kind -> isEnabled(settings) ? beans.getBean(WorkerEngine.class).add(kind) : refusing(kind));
     }
 
-    private static List<ConfigurationPropertyName> jobSettings(Environment settings, ListableBeanFactory beans) {
-        return RecurringMethod.findAll(beans).stream()
-                .flatMap(job -> JobSettings.namesOf(job.name(settings)))
+    private static List<ConfigurationPropertyName> otherSettings(Environment settings, ListableBeanFactory beans) {
+        return Stream.concat(
+                        LibrarySetting.ALL.stream().map(setting -> ConfigurationPropertyName.of(setting.name())),
+                        RecurringMethod.findAll(beans).stream().flatMap(job -> JobSettings.namesOf(job.name(settings))))
                 .toList();
     }
 
@@ -121,7 +112,7 @@ class WorkersAutoConfiguration {
     }
 
     static boolean isEnabled(Environment settings) {
-        return bind(settings, "dispatch.enabled", Boolean.class).orElse(true);
+        return LibrarySetting.ENABLED.valueIn(settings);
     }
 
     /** Explains the 404 of the console in a web application without Spring MVC, such as one on WebFlux or Jersey. */

@@ -1,11 +1,17 @@
 package dev.dispatch.engine.boot;
 
+import static dev.dispatch.engine.turn.LibrarySetting.WEB_ENABLED;
+import static dev.dispatch.engine.turn.LibrarySetting.WEB_LOCAL;
+import static dev.dispatch.engine.turn.LibrarySetting.WEB_PATH;
+import static dev.dispatch.engine.turn.LibrarySetting.WEB_ROLE;
+import static dev.dispatch.engine.turn.LibrarySetting.WEB_TRACE_URL;
+
 import dev.dispatch.engine.console.ConsoleAccess;
 import dev.dispatch.engine.console.ConsoleRoutes;
 import dev.dispatch.engine.console.KindLookup;
+import dev.dispatch.engine.turn.LibrarySetting;
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import dev.dispatch.worker.Workers;
-import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +22,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.cloud.CloudPlatform;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
@@ -36,11 +44,6 @@ import org.springframework.web.servlet.function.RouterFunctions;
 @Conditional(WorkersWebConfiguration.Enabled.class)
 class WorkersWebConfiguration {
     static final String ROUTES = "dispatchWorkersRoutes";
-
-    private static final String PATH = "dispatch.web.path";
-    private static final String ROLE = "dispatch.web.role";
-    private static final String LOCAL = "dispatch.web.local";
-    private static final String TRACE_URL = "dispatch.web.trace-url";
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
@@ -68,44 +71,43 @@ class WorkersWebConfiguration {
     }
 
     private static ConsoleAccess access(Environment settings) {
-        Properties defaults = EngineContext.releasedDefaults();
-        String role = WorkersAutoConfiguration.bind(settings, ROLE, String.class)
-                .orElse(defaults.getProperty(ROLE, "DISPATCH"))
-                .strip();
+        String role = withDefaultOfBundle(WEB_ROLE).valueIn(settings).strip();
         if (role.isEmpty()) {
-            throw new InvalidSettingsException(ROLE, role, "must be a role, or * for each logged-in user");
+            throw new InvalidSettingsException(WEB_ROLE.name(), role, "must be a role, or * for each logged-in user");
         }
-        boolean local = WorkersAutoConfiguration.bind(settings, LOCAL, Boolean.class)
-                .orElse(Boolean.parseBoolean(defaults.getProperty(LOCAL)));
+        boolean local = withDefaultOfBundle(WEB_LOCAL).valueIn(settings);
         CloudPlatform platform = CloudPlatform.getActive(settings);
-        boolean forwardsHeaders = WorkersAutoConfiguration.bind(
-                        settings, "server.forward-headers-strategy", String.class)
+        boolean forwardsHeaders = LibrarySetting.bind(settings, "server.forward-headers-strategy", String.class)
                 .map(strategy -> !strategy.equalsIgnoreCase("none"))
                 .orElse(platform != null && platform.isUsingForwardHeaders());
         if (local && !forwardsHeaders) {
             log.warn(
                     "{}=true: the console needs no login from this machine; set it to false if a proxy runs here",
-                    LOCAL);
+                    WEB_LOCAL.name());
         }
         return new ConsoleAccess(role, local, forwardsHeaders);
     }
 
+    private static <T> LibrarySetting<T> withDefaultOfBundle(LibrarySetting<T> setting) {
+        T byDefault = new Binder(new MapConfigurationPropertySource(EngineContext.releasedDefaults()))
+                .bind(setting.name(), setting.type())
+                .orElse(setting.byDefault());
+        return new LibrarySetting<>(setting.name(), setting.type(), byDefault);
+    }
+
     private static @Nullable String traceUrl(Environment settings) {
-        String url = WorkersAutoConfiguration.bind(settings, TRACE_URL, String.class)
-                .orElse("")
-                .strip();
+        String url = WEB_TRACE_URL.valueIn(settings).strip();
         if (!url.isEmpty() && !(url.matches("https?://\\S+") && url.contains(ConsoleRoutes.TRACE_ID))) {
             throw new InvalidSettingsException(
-                    TRACE_URL, url, "must be a URL such as https://jaeger.example.com/trace/{traceId}");
+                    WEB_TRACE_URL.name(), url, "must be a URL such as https://jaeger.example.com/trace/{traceId}");
         }
         return url.isEmpty() ? null : url;
     }
 
     private static String path(Environment settings) {
-        String path =
-                WorkersAutoConfiguration.bind(settings, PATH, String.class).orElse("/dispatch");
+        String path = WEB_PATH.valueIn(settings);
         if (!path.matches("(/[\\w-][\\w.-]*)+/?")) {
-            throw new InvalidSettingsException(PATH, path, "must be a path such as /admin/dispatch");
+            throw new InvalidSettingsException(WEB_PATH.name(), path, "must be a path such as /admin/dispatch");
         }
         return path.replaceFirst("/$", "");
     }
@@ -114,8 +116,7 @@ class WorkersWebConfiguration {
     static class Enabled implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return WorkersAutoConfiguration.bind(context.getEnvironment(), "dispatch.web.enabled", Boolean.class)
-                    .orElse(true);
+            return WEB_ENABLED.valueIn(context.getEnvironment());
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.call;
 
+import static dev.dispatch.engine.turn.LibrarySetting.RECURRING_KIND;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
@@ -51,7 +52,6 @@ import tools.jackson.databind.json.JsonMapper;
 public record WorkersRegistrar(
         Class<?> type, Consumer<List<String>> checkKinds, Function<WorkerKind<?>, Workers<?>> factory)
         implements BeanDefinitionRegistryPostProcessor {
-    private static final String JOB_KIND = "dispatch.recurring-kind";
 
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
@@ -118,14 +118,15 @@ public record WorkersRegistrar(
     }
 
     private static String jobKind(BeanFactory beans, List<String> otherKinds) {
-        String kind = beans.getBean(ConfigurableEnvironment.class).getProperty(JOB_KIND, "recurring");
+        String kind = beans.getBean(ConfigurableEnvironment.class)
+                .getProperty(RECURRING_KIND.name(), RECURRING_KIND.byDefault());
         if (!WorkerBean.isValidKind(kind)) {
-            throw new InvalidSettingsException(JOB_KIND, kind, WorkerBean.KIND_RULE);
+            throw new InvalidSettingsException(RECURRING_KIND.name(), kind, WorkerBean.KIND_RULE);
         }
         if (otherKinds.contains(kind)) {
             throw new StartRefusedException(
                     "A Worker bean and the @Recurring methods both have the kind '%s'; set %s to another name"
-                            .formatted(kind, JOB_KIND));
+                            .formatted(kind, RECURRING_KIND.name()));
         }
         return kind;
     }

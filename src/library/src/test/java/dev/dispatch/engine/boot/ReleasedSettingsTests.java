@@ -3,7 +3,6 @@ package dev.dispatch.engine.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.testing.SettingTables;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Recurring;
 import java.util.Map;
@@ -51,14 +50,6 @@ class ReleasedSettingsTests {
     void releasedSettingKeepsNameAndDefault(String name, @Nullable String byDefault, String other) {
         application.run(context -> assertValue(context, name, CHANGED_DEFAULTS.getOrDefault(name, byDefault)));
         application.withPropertyValues(name + "=" + other).run(context -> assertValue(context, name, other));
-    }
-
-    /** {@code DocumentationTest} compares the same metadata with the reference. */
-    @Test
-    void applicationHasTheDefaultsOfTheMetadata() {
-        application.run(context -> assertThat(SettingTables.settingsWithoutARecord())
-                .isNotEmpty()
-                .allSatisfy((name, value) -> assertValue(context, name, value.isEmpty() ? null : value)));
     }
 
     @Test
