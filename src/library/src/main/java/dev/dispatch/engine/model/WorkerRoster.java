@@ -29,6 +29,16 @@ import org.jspecify.annotations.Nullable;
  * The roster of an application's workers. It hands out each turn to one instance, and commits the result. At most one attempt
  * runs for a name at a time, even if the worker is terminated and enlisted again.
  *
+ * <p>A turn passes through {@link #exchange} twice:
+ *
+ * <ol>
+ *   <li>{@link DueTurns#handOut} picks the worker, and {@link WorkerLifecycle#begin} gives its attempt a fencing token.
+ *       The {@code TurnLoop} of the instance then runs that attempt.
+ *   <li>{@link RunningAttempts#reconcile} drops a result with another token. It passes a valid result to {@link
+ *       WorkerLifecycle}, or to {@link MessageResults} for a message. They set the next deadline, also that of a retry.
+ *       If the instance is lost instead, the turn is due again, and {@link CrashSuspicion} counts the crash.
+ * </ol>
+ *
  * <p>This class joins the parts that do the work:
  *
  * <ul>

@@ -27,13 +27,17 @@ import org.springframework.util.ErrorHandler;
  *
  * <ol>
  *   <li>{@link #sendDueExchanges} asks each roster with a due worker for turns.
- *   <li>The roster marks the attempts as running, and answers when its backups agree. So a turn begins only when the backups have the last result.
- *   <li>{@link #startTurns} passes each attempt to another thread, where {@link RunningTurn} calls the worker.
- *   <li>{@link #collectResults} buffers the result. The next exchange carries it to the roster, which commits it.
+ *   <li>The roster marks the attempts as running; {@code WorkerRoster} describes that side. It answers when its backups
+ *       agree, so a turn begins only when the backups have the last result.
+ *   <li>{@link #startTurns} passes each attempt to another thread. There, {@link RunningTurn#callWorker} is one whole
+ *       execution: it reads the state, calls the worker, and computes the next deadline.
+ *   <li>If the worker throws, {@link ScheduledTask#afterFailure} chooses the time of the retry, or gives up.
+ *   <li>{@link #collectResults} buffers the result. The next exchange carries it to the roster, which commits it. A retry
+ *       is only another deadline, so it begins at the first step.
  * </ol>
  *
- * <p>A message takes the same path. If an answer has left a {@code call} behind, the next free thread goes to its
- * worker, within the {@link CallBudget}.
+ * <p>A message takes the same path, but {@link MessageTask#afterFailure} chooses between a retry and a dead letter. If an
+ * answer has left a {@code call} behind, the next free thread goes to its worker, within the {@link CallBudget}.
  *
  * <p>One thread runs all {@linkplain #step steps}, and sleeps in between until a deadline or an event. Any thread may call the other methods that
  * are not private. Durations use {@code Math.abs}, because the wall clock can step back.
