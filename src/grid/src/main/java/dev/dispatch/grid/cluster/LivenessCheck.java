@@ -17,7 +17,10 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.stereotype.Component;
 
-/** Checks the own member every second. Ends this instance if that member has stopped, or has lost its address for good. */
+/**
+ * Checks the own member every second. Ends this instance if that member has stopped, or has lost its address for good.
+ * Otherwise it repeats a pending announcement, and runs the {@link AloneCheck}.
+ */
 @Component
 class LivenessCheck {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);

@@ -12,7 +12,9 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.stereotype.Component;
 
 /**
- * Makes this instance join and leave the cluster.
+ * Makes this instance join and leave the cluster. In between, {@link MembershipEvents} follows the other members, and
+ * {@link LivenessCheck} watches the own member and its address. After a split, {@link MergeListener} or {@link
+ * ResetListener} rejoins.
  *
  * <p>In a center, it stops after the web server and before the turns, so workers take turns here until they have
  * migrated.
@@ -88,7 +90,7 @@ class MemberLifecycle implements SmartLifecycle, ApplicationListener<ContextClos
         liveness.stop();
         handover.leave();
         hazelcast.shutdown();
-        membership.thread.shutdown();
+        membership.stop();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.dispatch.grid.cluster;
 
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.cluster.MembershipListener;
+import java.time.Instant;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.stereotype.Component;
@@ -14,7 +15,7 @@ class MembershipEvents implements MembershipListener {
     private final ApplicationEventPublisher events;
 
     /** Event listeners may wait for other instances, which Hazelcast's event threads must not do. */
-    final ThreadPoolTaskScheduler thread;
+    private final ThreadPoolTaskScheduler thread;
 
     MembershipEvents(Instances instances, Drain drain, ApplicationEventPublisher events, TaskFailures failures) {
         this.instances = instances;
@@ -47,6 +48,19 @@ class MembershipEvents implements MembershipListener {
                             : new InstanceEvent.Lost(status.name()))
                     .ifPresent(this::publish);
         }
+    }
+
+    /** Runs a task in order with the events. */
+    void execute(Runnable task) {
+        thread.execute(task);
+    }
+
+    void schedule(Runnable task, Instant time) {
+        var unused = thread.schedule(task, time);
+    }
+
+    void stop() {
+        thread.shutdown();
     }
 
     void publish(InstanceEvent event) {

@@ -43,7 +43,7 @@ class MergeListener implements LifecycleListener {
     public void stateChanged(LifecycleEvent event) {
         if (event.getState() == LifecycleState.MERGED) {
             reportRejoin();
-            membership.thread.execute(this::renewClaim);
+            membership.execute(this::renewClaim);
         }
     }
 
@@ -67,8 +67,8 @@ class MergeListener implements LifecycleListener {
             events.publishEvent(e);
         } catch (HazelcastException e) {
             // such as in a second split
-            var unused =
-                    membership.thread.schedule(this::renewClaim, Instant.now().plus(RETRY_INTERVAL));
+
+            membership.schedule(this::renewClaim, Instant.now().plus(RETRY_INTERVAL));
             throw e;
         }
     }

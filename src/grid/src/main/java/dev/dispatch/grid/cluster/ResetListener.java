@@ -11,7 +11,7 @@ import org.springframework.stereotype.Component;
 
 /**
  * Rejoins the cluster after a {@link MemberReset}, which Hazelcast reports like a merge. Only an application with a store
- * has resets. There, this listener replaces the {@link MergeListener}.
+ * has resets. This listener shares two steps with the {@link MergeListener}, which gets no events there.
  */
 @Component
 class ResetListener implements LifecycleListener {
@@ -37,7 +37,7 @@ class ResetListener implements LifecycleListener {
     @Override
     public void stateChanged(LifecycleEvent event) {
         if (event.getState() == LifecycleState.MERGING) {
-            membership.thread.execute(instances.self()::onReset);
+            membership.execute(instances.self()::onReset);
         } else if (event.getState() == LifecycleState.MERGED) {
             rejoin(instances.self());
         }
@@ -46,13 +46,13 @@ class ResetListener implements LifecycleListener {
     private void rejoin(LocalInstance self) {
         merges.reportRejoin();
         drain.wake();
-        membership.thread.execute(self::announceAgain);
+        membership.execute(self::announceAgain);
         Member local = hazelcast.getCluster().getLocalMember();
         boolean isForeign = !MemberConfig.haveSameProtocol(
                 local, hazelcast.getCluster().getMembers().iterator().next());
         // The promotion renews the claim. But none comes for a drained instance, or among members of another protocol
         if (isForeign || self.state() == Instance.State.DRAINING || self.state() == Instance.State.DRAINED) {
-            membership.thread.execute(merges::renewClaim);
+            membership.execute(merges::renewClaim);
         }
     }
 }

@@ -118,6 +118,7 @@ public record WorkersRegistrar(
     }
 
     private static String jobKind(BeanFactory beans, List<String> otherKinds) {
+        // Unlike valueIn, this names a placeholder that cannot be resolved
         String kind = beans.getBean(ConfigurableEnvironment.class)
                 .getProperty(RECURRING_KIND.name(), RECURRING_KIND.byDefault());
         if (!WorkerBean.isValidKind(kind)) {

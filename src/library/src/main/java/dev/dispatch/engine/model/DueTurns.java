@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DueTurns {
 
-    /** The home asks again after this time for any other blocked turn. */
+    /** The home asks again after this time for a blocked turn that no save will wake. */
     private static final long RECHECK_MILLIS = 50;
 
     /** Bounds the cost of an exchange, which ends its search after this many workers that wait for the store. */

@@ -156,6 +156,7 @@ final class EntryColumns extends WorkerColumns {
         if (entry == null) {
             return turnOrMessageAt(slot);
         }
+        // Only then does WorkerLifecycle let an attempt begin
         return (entry.attempt() == null && !entry.paused())
                 ? Math.max(turnOrMessageAt(slot), entry.heldUntil())
                 : Roster.NEVER;

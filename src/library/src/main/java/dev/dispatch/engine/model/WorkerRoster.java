@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link DueTurns#handOut} picks the worker, and {@link WorkerLifecycle#begin} gives its attempt a fencing token.
  *       The {@code TurnLoop} of the instance then runs that attempt.
  *   <li>{@link RunningAttempts#reconcile} drops a result with another token. It passes a valid result to {@link
- *       WorkerLifecycle}, or to {@link MessageResults} for a message. They set the next deadline, also that of a retry.
- *       If the instance is lost instead, the turn is due again, and {@link CrashSuspicion} counts the crash.
+ *       WorkerLifecycle}, or to {@link MessageResults} for a message. They store the deadline that the result carries.
+ *       If the instance is lost before it reports a result, the turn is due again, and {@link CrashSuspicion}
+ *       counts the crash.
  * </ol>
  *
  * <p>This class joins the parts that do the work:

@@ -36,8 +36,8 @@ import org.springframework.util.ErrorHandler;
  *       is only another deadline, so it begins at the first step.
  * </ol>
  *
- * <p>A message takes the same path, but {@link MessageTask#afterFailure} chooses between a retry and a dead letter. If an
- * answer has left a {@code call} behind, the next free thread goes to its worker, within the {@link CallBudget}.
+ * <p>A message takes the same path, but {@link MessageTask#afterFailure} chooses between a retry and a dead letter. If a
+ * {@code call} waits for a thread, the next free thread goes to its worker, within the {@link CallBudget}.
  *
  * <p>One thread runs all {@linkplain #step steps}, and sleeps in between until a deadline or an event. Any thread may call the other methods that
  * are not private. Durations use {@code Math.abs}, because the wall clock can step back.

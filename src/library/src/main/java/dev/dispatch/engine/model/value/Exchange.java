@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param request null if the roster has moved away, so that the sender only delivers its last results
  * @param firstToken the token of the first attempt that is handed out; higher than all earlier tokens of the process
  * @param running the tokens of the sender's attempts that have no result yet
- * @param epoch the sender's {@code Permit.since}. A roster with a store hands out turns only if it was compared in this
+ * @param epoch the sender's {@code Permit.since}. A roster with a store hands out turns only if it was compared with the store in this
  *     epoch or later
  * @param isStopping whether the process has begun a graceful stop. The loss of its attempts then does not count as a
  *     crash
@@ -81,7 +81,7 @@ public record Exchange(
      * @param processes the processes in the cluster; the attempts of all other processes are lost
      * @param isInMinority whether the home may be on the smaller side of a split
      * @param limit how many turns the home can take
-     * @param takesSuspect whether one of these turns may be that of a suspect
+     * @param takesSuspect whether one of these turns may be that of a worker under {@code CrashSuspicion}
      * @param awaitsStore whether each turn waits until the store has the state that the turn starts from
      * @param awaitsCalls whether the store answers. A turn then waits for the save of the call that has set its state, and of a backlog of
      *     its own follow-ups

@@ -10,7 +10,7 @@ import java.util.List;
  * @param gaveUp the workers whose turns have used up their attempts, or have crashed too often
  * @param replies for waiting callers. With a store, the next save sends them too
  * @param hasFollowUps whether a roster without a store has follow-ups. An answer says so for new ones, and then once a second.
- *     With a store, whether it has keys to check
+ *     With a store, whether messages wait for the check of their idempotency keys
  */
 public record RosterNews(List<Envelope> deadLetters, List<GaveUp> gaveUp, List<Reply> replies, boolean hasFollowUps) {
 

@@ -62,6 +62,7 @@ public record WorkerEntry(
         int edit,
 
         @Nullable History history) {
+    /** After so many crashes in a row, a worker {@linkplain #isSuspect is a suspect}. */
     public static final int CRASHES_OF_A_SUSPECT = 2;
 
     public static final long NO_TURN = Long.MIN_VALUE;
