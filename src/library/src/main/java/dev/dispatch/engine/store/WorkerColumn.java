@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Take care with H2: it adds a column by copying the table, and with {@code IGNORECASE=TRUE} the copy loses the case sensitivity of
  * names. No script for H2 has added a column yet. The first one must keep the type {@code VARCHAR_CASESENSITIVE} of the key, also
- * if it is interrupted or if two instances run it at once.
+ * if it is interrupted or if two instances run it at once. {@code WorkerTableTests} fails after a plain
+ * {@code ADD COLUMN}.
  *
  * <p>A value is a string, a whole number or null. Times are epoch milliseconds. The columns {@code term} and {@code stamp} are unused.
  */
