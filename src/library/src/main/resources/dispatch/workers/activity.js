@@ -40,10 +40,12 @@ export function showActivity(row, recent, minutes) {
 
   const turns = recent.turns.slice(-minutes);
   const failures = recent.failures.slice(-minutes);
-  const attempts = turns.map((value, index) => value + failures[index]);
   // The present minute continues at the live rate. Otherwise, each new minute would look like an outage
-  attempts[minutes - 1] += (turnRate * (MINUTE_MILLIS - (timeOf(recent) % MINUTE_MILLIS))) / 1_000;
+  const secondsLeft = (MINUTE_MILLIS - (timeOf(recent) % MINUTE_MILLIS)) / 1_000;
+  const continued = (counts, rate) => [...counts.slice(0, -1), counts.at(-1) + rate * secondsLeft];
+  const failed = continued(failures, failureRate);
+  const attempts = continued(turns, turnRate).map((value, index) => value + failed[index]);
   drawBars($("svg", row), attempts);
-  $(".failed", row).setAttribute("d", barsOf(failures, Math.max(...attempts)).join(""));
+  $(".failed", row).setAttribute("d", barsOf(failed, Math.max(...attempts)).join(""));
   write($("title", row), `${count(sum(turns), "turn")} and ${count(sum(failures), "failure")} in the last ${minutes} minutes`);
 }

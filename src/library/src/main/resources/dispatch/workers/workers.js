@@ -18,7 +18,7 @@ const [kindName, nameInPath] = location.pathname.slice(base.pathname.length).spl
 const workerName = kindName && (nameInPath || new URLSearchParams(location.search).get("name"));
 /** Takes a kind, fetches what its page needs, and returns a function that shows it. */
 const loadPage = workerName ? workerPage(kindName, workerName, refresh) : kindName && kindPage(kindName, refresh);
-let kinds, timer, answeredAt;
+let kinds, timer, answeredAt, departedAt;
 let latest = 0;
 let lastMillis = 0;
 
@@ -27,6 +27,9 @@ async function load() {
   const instances = await get("instances", kindName ? WARNING_MILLIS : 0);
   showWarnings(instances);
   if (!kindName) showInstances(instances, refresh);
+  // A new departure does not wait for the counts, because a failover delays them
+  if (departedAt !== instances.departures?.[0]?.at) showDepartures(instances, null);
+  departedAt = instances.departures?.[0]?.at;
   const find = () => kinds?.find((each) => each.name === kindName);
   const wasMissing = kinds && kindName && !find();
   // The page of a worker shows no counts, and a search that is being typed needs no new ones

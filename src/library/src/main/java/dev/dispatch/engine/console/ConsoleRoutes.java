@@ -39,7 +39,7 @@ import org.springframework.web.util.HtmlUtils;
  * {@link ConsoleAccess}. Routes and JSON bypass the application's component scan, controller advice, message converters and error pages.
  *
  * @param root the path of the console, without a slash at its end
- * @param application its name; empty if it has none
+ * @param application the name of the application; empty if it has none
  * @param traceUrl the address of a trace, with {@link #TRACE_ID}; null if none is configured
  */
 public record ConsoleRoutes(
@@ -68,8 +68,13 @@ public record ConsoleRoutes(
         String kind = api + "/{kind}";
         return RouterFunctions.route()
                 .route(GET(root).or(GET(root + "/")).or(GET(root + "/workers/**")), this::page)
-                .GET(root + "/files/workers/{file:[a-z]+\\.(?:css|js|svg)}", request -> file(request, "workers"))
-                .GET(root + "/files/{file:colours\\.css|logo\\.svg|skyline\\.svg}", request -> file(request, "static"))
+                .GET(root + "/files/workers/icon.svg", request -> file(request, "static/logo.svg")) // a released path
+                .GET(
+                        root + "/files/workers/{file:[a-z]+\\.(?:css|js|svg)}",
+                        request -> file(request, "workers/" + request.pathVariable("file")))
+                .GET(
+                        root + "/files/{file:colours\\.css|logo\\.svg|skyline\\.svg}",
+                        request -> file(request, "static/" + request.pathVariable("file")))
                 .GET(root + "/api/instances", instancesApi::list)
                 .GET(root + "/api/centers", instancesApi::listAsCenters)
                 .POST(
@@ -145,8 +150,8 @@ public record ConsoleRoutes(
                 .orElse("");
     }
 
-    private static ServerResponse file(ServerRequest request, String folder) throws IOException {
-        ClassPathResource file = new ClassPathResource("dispatch/" + folder + "/" + request.pathVariable("file"));
+    private static ServerResponse file(ServerRequest request, String path) throws IOException {
+        ClassPathResource file = new ClassPathResource("dispatch/" + path);
         MediaType type = MediaTypeFactory.getMediaType(file).orElseThrow();
         return file.exists() ? answer(HttpStatus.OK, type, file.getContentAsByteArray()) : noRoute(request);
     }

@@ -114,8 +114,8 @@ record WorkerResource(
     }
 
     /**
-     * The last failure would not tell, because it also says "Gave up" after a pause, a resume and a success. A line of the
-     * history says so only if the handler runs next. A crash or a message can come between the two.
+     * Whether a {@code GiveUpHandler} has finished the worker. A line of the history says "Gave up" only if the handler runs
+     * next, whereas the last failure also says so after a resume. Lines of crashes and messages are skipped.
      */
     private static boolean isFinishedByHandler(@Nullable History last) {
         return last != null

@@ -48,7 +48,7 @@ public final class Overview {
      *
      * @param warning says if it misses the others, or may not act
      * @param store where the workers are kept
-     * @param departures those of the last minutes, the latest first
+     * @param departures the instances that have gone in the last minutes, the latest first
      */
     public record View(
             List<ClusterInstance> instances,

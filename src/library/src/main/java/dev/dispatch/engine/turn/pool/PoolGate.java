@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If there are several lanes, the last connection of the turns' share is reserved for lanes that have short
  *       turns, or no turn inside. So slow turns cannot starve the other lanes.
  *   <li>A lane that has blocked the reserve yields it if a quick lane has waited lately. The length of a turn cannot
- *       tell the two apart, because a turn may hold its connection throughout, or for one brief query.
+ *       show which lane is quick, because a turn may hold its connection throughout, or for one brief query.
  *   <li>A slow turn can take the reserve too, because nobody knows its length beforehand. So a lane with short turns
  *       may borrow one connection of the application, if that leaves the application another one.
  *   <li>One turn for every four connections may always be inside, so that a busy application cannot stop all turns.
