@@ -14,6 +14,7 @@ final class FailoverScenario extends Scenario {
                 "One of three centers is killed or shuts down gracefully, then a new one joins; immortal heroes.",
                 List.of(
                         new Column("latest", "latest turn s", 2),
+                        new Column("worst", "in the worst run s", 2),
                         new Column("lost", "heroes lost", 0),
                         new Column("wentBack", "heroes with fewer turns", 0),
                         new Column("wrong", "heroes with lost or double turns", 0),
@@ -23,9 +24,9 @@ final class FailoverScenario extends Scenario {
                         new Column("end", "process ended after s", 1),
                         new Column("ready", "new center ready after s", 1),
                         new Column("share", "new center has its share after s", 1),
-                        new Column("joinLatest", "latest turn during join s", 2)),
-                "Latest turn: maximum lateness of all turns that the remaining centers took after the shutdown, including the"
-                        + " heroes that moved; an upper bound where only the histogram bucket is known.",
+                        new Column("joinLatest", "latest turn during join s", 2),
+                        new Column("joinWorst", "in the worst join s", 2)),
+                "Latest turn: the longest time from the deadline of any turn until its center had the result.",
                 "Backups are checked once a second.",
                 "Times of the new center count from the start of its process, which takes most of them.");
     }
@@ -35,7 +36,7 @@ final class FailoverScenario extends Scenario {
         return context.attemptEach(
                 List.of(Size.ONE_THOUSAND, Size.HUNDRED_THOUSAND, Size.ONE_MILLION),
                 size -> Row.labels("heroes", size, "end", "all"),
-                context.immortalCenters(),
+                context.immortalCenters().with(TurnDelays.SETTINGS),
                 (cluster, size) -> Stream.of(ShutdownKind.values())
                         .map(kind -> row(context, cluster, size, kind))
                         .toList());
@@ -46,9 +47,15 @@ final class FailoverScenario extends Scenario {
         AtomicInteger victim = new AtomicInteger(kind.ordinal() * context.repeat());
         return context.attempt(
                 labels,
-                () -> withSums(context.repeat(
+                () -> withWorstRun(withSums(context.repeat(
                         labels,
-                        () -> new FailoverRun(cluster, victim.getAndIncrement() % Cluster.NODES, size).run(kind))));
+                        () -> new FailoverRun(cluster, victim.getAndIncrement() % Cluster.NODES, size).run(kind)))));
+    }
+
+    private static Row withWorstRun(Row row) {
+        return row.with(new Measurements()
+                .with("worst", row.values("latest").max().orElseThrow())
+                .with("joinWorst", row.values("joinLatest").max().orElseThrow()));
     }
 
     /** Adds up the error counts of all runs, because their median would hide single errors. */

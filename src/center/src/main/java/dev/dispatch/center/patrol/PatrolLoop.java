@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +27,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
@@ -40,6 +43,8 @@ import org.springframework.util.ErrorHandler;
  */
 @Component
 class PatrolLoop {
+    private static final Logger log = LoggerFactory.getLogger(PatrolLoop.class);
+
     /** More unanswered beats would only queue up behind a member that does not answer. */
     private static final int MAX_IN_FLIGHT = 50;
 
@@ -114,6 +119,9 @@ class PatrolLoop {
                 if (failure == null) {
                     dueRosters.complete(due, reports);
                     reports.forEach((key, report) -> count(key, report, here.since()));
+                    if (log.isDebugEnabled()) {
+                        logDelay(reports.values(), clock.millis() - here.since().toEpochMilli());
+                    }
                 } else {
                     beatFailures.handleError(failure); // its rosters are due again
                 }
@@ -123,6 +131,15 @@ class PatrolLoop {
                 inFlight.decrementAndGet();
             }
         });
+    }
+
+    /** The lateness in a report ends when the beat is sent. The benchmark reads the whole delay from this log line. */
+    private static void logDelay(Collection<TurnReport> reports, long beatMillis) {
+        reports.stream()
+                .filter(report -> report.turns() > 0)
+                .mapToLong(report -> report.lateness().maxMillis() + beatMillis)
+                .max()
+                .ifPresent(millis -> log.debug("Finished turns up to {} ms after their deadline", millis));
     }
 
     private void count(int key, TurnReport report, Instant now) {
