@@ -27,7 +27,10 @@ record Shape(
 
     private static final String TURNS = "turns cpu jvmCpu databaseCpu cores database compilers p50 p99 latest";
     private static final String TURNS_AND_CALLS = TURNS + " calls callP50 callP99 failed";
-    private static final String HANDOVER = "turns latest stop join";
+    private static final String HANDOVER = "turns p50 p99 latest stop join deploy";
+    private static final String DEPLOY =
+            "In the deploy, one instance after the other stops gracefully and starts again, with a pause of 8 s after each step."
+                    + " Turns that an instance begins after its SIGTERM are not measured.";
     private static final String DURABLE_PEERS = "dispatch await-store stored db-scheduler";
     private static final String ONE_TIME_PEERS = "dispatch await-store stored db-scheduler dbos";
     private static final String PEAK_AND_RATE =
@@ -70,7 +73,7 @@ record Shape(
                     "every",
                     "Many workers that share their deadlines.",
                     "dispatch",
-                    TURNS,
+                    TURNS + " rss",
                     new Workload(200_000, EVERY),
                     new Workload(600_000, EVERY),
                     new Workload(1_000_000, EVERY)),
@@ -89,11 +92,17 @@ record Shape(
                     new Workload(600_000, EVERY)),
             withStore(
                     "handover-postgresql",
-                    "After each window, one instance stops gracefully and joins again.",
+                    "Repeating workers. " + DEPLOY,
                     "dispatch",
                     HANDOVER,
                     new Workload(20_000, OWN_PAUSE),
                     new Workload(200_000, EVERY)),
+            withStore(
+                    "deploy",
+                    "Callers enlist one-time workers in transactions, at the instances that are ready. " + DEPLOY,
+                    "dispatch db-scheduler",
+                    HANDOVER + " callP50 callP99 failed callCount turnCount",
+                    new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT).withRate(50)),
             inMemory(
                     "scrape",
                     "Each instance renders its metrics for Prometheus about once a second. A scrape counts as a call.",

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class WorkersCluster {
 
     private static final int BATCH = 2_000;
+    private static final double MEGABYTE = 1024 * 1024;
 
     /** Every worker that is awake takes a turn within this time. */
     private static final Duration ROUND = Duration.ofSeconds(8);
@@ -34,7 +35,6 @@ final class WorkersCluster {
     private final @Nullable PostgresqlStore database;
     private Workload workload;
     private int enlisted;
-    private int stops;
 
     WorkersCluster(Cluster cluster, Workload workload, @Nullable PostgresqlStore database) {
         this.cluster = cluster;
@@ -102,20 +102,45 @@ final class WorkersCluster {
         }
     }
 
-    /** Stops the next instance gracefully and starts it again. Measures the latest turn of each step. */
-    Measurements stopAndJoin() {
-        int index = stops++ % Cluster.NODES;
-        cluster.node(index).terminate();
-        cluster.node(index).awaitEnd(STOP_LIMIT);
+    /** Stops one instance after the other gracefully, and starts it again. */
+    Measurements rollingDeploy() {
+        ask(cluster.nodes(), "/figures"); // resets them
+        long start = System.nanoTime();
+        Figures stops = stop(0);
+        Figures joins = join(0);
+        for (int index = 1; index < workload.instances(); index++) {
+            stops = stops.plus(stop(index));
+            joins = joins.plus(join(index));
+        }
+        return latencies(stops.plus(joins))
+                .with("stop", millis(stops.lateness(), 100))
+                .with("join", millis(joins.lateness(), 100))
+                .with("deploy", Wait.secondsSince(start));
+    }
+
+    /** First moves the calls to the other instances, as a load balancer would. */
+    private Figures stop(int index) {
+        Node leaving = cluster.node(index);
+        List<Node> others = cluster.nodesExcept(index);
+        ask(List.of(leaving), "/pause");
+        ask(others, "/settle", workload.withInstances(others.size()).encode());
+        Wait.sleep(QUIET);
+        Figures last = figures(List.of(leaving));
+        leaving.terminate();
+        leaving.awaitEnd(STOP_LIMIT);
         Wait.sleep(ROUND);
-        Figures stop = figures(cluster.nodesExcept(index));
-        cluster.awaitReady(cluster.restart(index));
+        return last.plus(figures(others));
+    }
+
+    private Figures join(int index) {
+        Node joining = cluster.restart(index);
+        cluster.awaitReady(joining);
+        ask(List.of(joining), "/start");
+        announceWorkload();
         Wait.sleep(ROUND);
         // Migrations may have begun after the first check
         cluster.nodes().forEach(cluster::awaitReady);
-        return new Measurements()
-                .with("stop", millis(stop.lateness(), 100))
-                .with("join", millis(figures(cluster.nodes()).lateness(), 100));
+        return figures(cluster.nodes());
     }
 
     Measurements window(Duration length) {
@@ -134,23 +159,36 @@ final class WorkersCluster {
         CpuUsage cores = cpuUsage().coresSince(before);
         double busy = cores.jvms().getSum() + cores.database();
         double turns = figures.lateness().getTotalCount();
-        return new Measurements()
+        return latencies(figures)
                 .with("roundTrip", millis(roundTrips, 50))
                 .with("turns", turns / seconds)
                 .with("cpu", busy * seconds / turns * 1e6)
                 .with("jvmCpu", cores.jvms().getSum() * seconds / turns * 1e6)
                 .with("databaseCpu", cores.database() * seconds / turns * 1e6)
                 .with("calls", figures.calls().getTotalCount() / seconds)
-                .with("callP50", millis(figures.calls(), 50))
-                .with("callP99", millis(figures.calls(), 99))
-                .with("failed", figures.failedCalls())
-                .with("p50", millis(figures.lateness(), 50))
-                .with("p99", millis(figures.lateness(), 99))
-                .with("latest", millis(figures.lateness(), 100))
+                .with(
+                        "rss",
+                        cluster.nodes().stream()
+                                        .mapToLong(Node::residentBytes)
+                                        .max()
+                                        .orElseThrow()
+                                / MEGABYTE)
                 .with("cores", cores.jvms().getSum())
                 .with("busiest", cores.jvms().getMax())
                 .with("database", cores.database())
                 .with("compilers", cores.compilers());
+    }
+
+    private static Measurements latencies(Figures figures) {
+        return new Measurements()
+                .with("callCount", figures.calls().getTotalCount())
+                .with("callP50", millis(figures.calls(), 50))
+                .with("callP99", millis(figures.calls(), 99))
+                .with("failed", figures.failedCalls())
+                .with("turnCount", figures.lateness().getTotalCount())
+                .with("p50", millis(figures.lateness(), 50))
+                .with("p99", millis(figures.lateness(), 99))
+                .with("latest", millis(figures.lateness(), 100));
     }
 
     private CpuUsage cpuUsage() {

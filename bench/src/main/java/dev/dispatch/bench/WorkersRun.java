@@ -26,7 +26,7 @@ record WorkersRun(BenchContext context, Shape shape, List<Workload> workloads, P
     /** Each network has its own subnet, because the kernel removes the interface of the last one only after a while. */
     private static final AtomicInteger subnets = new AtomicInteger();
 
-    /** Returns a cold row of the first workload, and a warm row of each. The size of the heap has only one row. */
+    /** Returns a cold row of the first workload, a warm row of each, and the row of any deploy. The heap has only one row. */
     List<Row> rows(PeerSystem system) {
         return context.attemptAll(labels(first(), "–"), () -> {
             if (first().roundTripMillis() > 0) {
@@ -88,10 +88,13 @@ record WorkersRun(BenchContext context, Shape shape, List<Workload> workloads, P
         }
         List<Row> rows = new ArrayList<>();
         rows.add(once.repeat(
-                labels(first(), "cold"),
-                () -> withHandover(workers, workers.start(context.workers().cold()))));
+                labels(first(), "cold"), () -> workers.start(context.workers().cold())));
         if (!context.workers().isColdOnly()) {
             rows.addAll(context.attemptAll(labels(first(), "warm"), () -> warmRows(cluster, workers)));
+        }
+        if (shape.has("deploy")) {
+            Map<String, String> labels = labels(workloads.get(workloads.size() - 1), "deploy");
+            rows.add(context.attempt(labels, () -> once.repeat(labels, workers::rollingDeploy)));
         }
         return rows;
     }
@@ -116,13 +119,8 @@ record WorkersRun(BenchContext context, Shape shape, List<Workload> workloads, P
             warmUp = warmUp.plus(context.warmUp(cluster));
             workers.settle(workload); // ends any backlog that the compilers have caused
         }
-        Supplier<Row> windows = () ->
-                context.repeat(labels(workload, "warm"), () -> withHandover(workers, workers.window(context.window())));
+        Supplier<Row> windows = () -> context.repeat(labels(workload, "warm"), () -> workers.window(context.window()));
         return warmUp.addTo(profiled(cluster, workloads.indexOf(workload) + 1, windows));
-    }
-
-    private Measurements withHandover(WorkersCluster workers, Measurements window) {
-        return shape.has("stop") ? window.and(workers.stopAndJoin()) : window;
     }
 
     private Row profiled(Cluster cluster, int number, Supplier<Row> measurement) {

@@ -25,11 +25,15 @@ final class WorkersScenario extends Scenario {
             new Column("latest", "latest ms", 1),
             new Column("stop", "latest during a stop ms", 0),
             new Column("join", "latest during a join ms", 0),
+            new Column("deploy", "deploy s", 0),
+            new Column("callCount", "measured calls", 0),
+            new Column("turnCount", "measured turns", 0),
             Column.JVMS,
             Column.BUSIEST,
             Column.DATABASE,
             Column.COMPILERS,
             WarmUp.COLUMN,
+            new Column("rss", "resident MB per process", 0),
             new Column("heap", "growth of all heaps MB", 1),
             new Column("bytes", "bytes per worker", 0));
 

@@ -77,7 +77,8 @@ final class Application {
     /** Starts the callers of an instance, which wait for {@link #settle}. */
     void start(WorkerSystem system, int instance) {
         for (int caller = instance; caller < workload.callers(); caller += workload.instances()) {
-            String name = "caller-" + caller;
+            // A restarted instance must not repeat the names of workers
+            String name = "caller-%d-%d".formatted(ProcessHandle.current().pid(), caller);
             new Thread(() -> callForever(system, name), name).start();
         }
     }

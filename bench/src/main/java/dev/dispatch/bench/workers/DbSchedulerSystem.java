@@ -43,6 +43,7 @@ public final class DbSchedulerSystem implements WorkerSystem {
                 .pollingInterval(Duration.ofMillis(100))
                 .pollUsingLockAndFetch(1, 4)
                 .enableImmediateExecution()
+                .registerShutdownHook()
                 .build();
         scheduler.start();
     }
