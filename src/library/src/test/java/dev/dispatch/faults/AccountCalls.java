@@ -2,6 +2,7 @@ package dev.dispatch.faults;
 
 import static java.util.stream.Collectors.toMap;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.faults.Accounts.Account;
 import dev.dispatch.faults.Accounts.Broadcast;
@@ -44,6 +45,14 @@ record AccountCalls(Workers<Account> accounts, Workers<Document> documents, Acco
                         .writeValueAsString(accounts.call(first, new Trim(Integer.parseInt(arguments.get(1)))));
             case "owners" -> accounts.stream().map(Status::instance).distinct().count();
             case "draft" -> documents.enlist(first, Documents.DRAFT);
+            case "enlist-counters" ->
+                documents.enlist(counters(first).collect(toMap(name -> name, name -> Documents.COUNTER)));
+            case "fewest-turns" ->
+                counters(first)
+                        .mapToInt(name ->
+                                documents.find(name).orElseThrow().state().turns())
+                        .min()
+                        .orElseThrow();
             case "enlist-folder" ->
                 documents.enlist(folder(first).collect(toMap(name -> name, name -> Documents.LARGE)));
             case "count-folder" ->
@@ -55,6 +64,8 @@ record AccountCalls(Workers<Account> accounts, Workers<Document> documents, Acco
             case "execute" -> new JdbcTemplate(pool).update(String.join(" ", arguments));
             case "query" -> new JdbcTemplate(pool).queryForList(String.join(" ", arguments), String.class);
             case "threads" -> ManagementFactory.getThreadMXBean().getThreadCount();
+            case "files" ->
+                ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getOpenFileDescriptorCount();
             case "heap" -> {
                 ManagementFactory.getMemoryMXBean().gc();
                 yield ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
@@ -112,6 +123,10 @@ record AccountCalls(Workers<Account> accounts, Workers<Document> documents, Acco
 
     private void commit(Runnable changes) {
         new TransactionTemplate(new JdbcTransactionManager(pool)).executeWithoutResult(status -> changes.run());
+    }
+
+    private static Stream<String> counters(String count) {
+        return IntStream.range(0, Integer.parseInt(count)).mapToObj(number -> "counter-" + number);
     }
 
     private static Stream<String> folder(String name) {

@@ -4,6 +4,7 @@ import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,10 +20,24 @@ class Documents implements Worker<Documents.Document> {
     /** It takes no turn. */
     static final Document LARGE = new Document("x".repeat(20_000));
 
-    record Document(String text) {}
+    /** Takes a turn every 10 s, and counts these turns in its text. */
+    static final Document COUNTER = new Document("0");
+
+    record Document(String text) {
+        boolean counts() {
+            return Character.isDigit(text.charAt(0));
+        }
+
+        int turns() {
+            return Integer.parseInt(text);
+        }
+    }
 
     @Override
     public Document turn(Document document, Turn turn) {
+        if (document.counts()) {
+            return new Document(Integer.toString(document.turns() + 1));
+        }
         if (document.equals(ENDLESS)) {
             fillHeap();
         }
@@ -32,6 +47,9 @@ class Documents implements Worker<Documents.Document> {
 
     @Override
     public Schedule schedule(Document document) {
+        if (document.counts()) {
+            return Schedule.every(Duration.ofSeconds(10));
+        }
         return document.equals(LARGE) ? Schedule.never() : Schedule.once();
     }
 

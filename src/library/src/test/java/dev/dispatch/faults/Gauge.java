@@ -30,6 +30,14 @@ final class Gauge {
         return name + " " + value;
     }
 
+    String name() {
+        return name;
+    }
+
+    long latest() {
+        return samples.get(samples.size() - 1);
+    }
+
     boolean isLevel() {
         return median(4) <= limit();
     }

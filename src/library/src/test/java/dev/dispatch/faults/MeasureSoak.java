@@ -1,10 +1,14 @@
 package dev.dispatch.faults;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.dispatch.faults.Setup.Database;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -47,8 +51,12 @@ public final class MeasureSoak {
         command.addAll(Soak.SETTINGS);
         try (AccountCluster cluster = new AccountCluster(Database.POSTGRESQL, command, logs)) {
             Soak soak = new Soak(cluster, seed);
+            String heading = heading(duration, interval, seed);
             soak.run(duration, interval);
-            System.out.println(soak.report());
+            Files.writeString(logs.resolve("soak.svg"), soak.chart());
+            String report = heading + soak.report();
+            Files.writeString(logs.resolve("results.md"), report);
+            System.out.printf("%s%nWrote results.md and soak.svg to %s%n", report, logs);
             if (duration.compareTo(SHORTEST_FOR_LEVELS) < 0) {
                 System.out.printf("Growth fails only a run of %d minutes or more.%n", SHORTEST_FOR_LEVELS.toMinutes());
                 return true;
@@ -56,6 +64,29 @@ public final class MeasureSoak {
             System.out.println(soak.isLevel() ? "All resources are level." : "A resource grows in the second half.");
             return soak.isLevel();
         }
+    }
+
+    private static String heading(Duration duration, Duration interval, long seed) throws IOException {
+        Process git = new ProcessBuilder("git", "describe", "--always", "--dirty").start();
+        return """
+                # Soak of Dispatch
+
+                - date: %s
+                - machine: %d cores
+                - JDK: %s
+                - Dispatch: %s
+                - arguments: --duration %ds --fault-interval %ds --seed %d
+                - instances: -Xmx%dm %s
+                """.formatted(
+                        Instant.now().truncatedTo(ChronoUnit.SECONDS),
+                        Runtime.getRuntime().availableProcessors(),
+                        Runtime.version(),
+                        git.inputReader(UTF_8).lines().findFirst().orElse("unknown"),
+                        duration.toSeconds(),
+                        interval.toSeconds(),
+                        seed,
+                        AccountCluster.HEAP_MEGABYTES,
+                        String.join(" ", Soak.SETTINGS));
     }
 
     private static Duration time(String option, String value) {
