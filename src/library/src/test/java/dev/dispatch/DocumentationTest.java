@@ -94,6 +94,18 @@ class DocumentationTest {
     }
 
     @Test
+    void indexLinksToEachPage() {
+        Path index = DOCS.resolve("README.md");
+        Set<Path> linked = read(index)
+                .find(LINK)
+                .map(link -> link.group(1).split("#", 2)[0])
+                .map(file -> DOCS.resolve(file).normalize())
+                .collect(toSet());
+
+        assertThat(pages().map(Page::path).filter(page -> !page.equals(index))).isSubsetOf(linked);
+    }
+
+    @Test
     void linksToClassesNameThem() {
         assertThat(documents()
                         .flatMap(page -> page.find(CLASS_LINK))
