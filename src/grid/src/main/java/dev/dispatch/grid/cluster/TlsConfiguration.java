@@ -69,7 +69,7 @@ class TlsConfiguration {
         ListenAddress.requireUsable(properties);
         log.warn(
                 Terms.of(
-                        "dispatch.cluster.tls=false: each host that reaches port {} can join the cluster and read its traffic; stop all instances, and set it to true"),
+                        "dispatch.cluster.tls=false: each host that reaches port {} can join the cluster, and read and change all its data; stop all instances, and set it to true"),
                 properties.cluster().port());
     }
 }
