@@ -48,6 +48,8 @@ public final class MeasureSoak {
                 Files.createDirectories(Path.of("target").toAbsolutePath()), "soak-");
         System.out.printf("The seed is %d. Faults and samples are logged in %s%n", seed, logs.resolve("harness.log"));
         List<String> command = new ArrayList<>(InstanceCommand.accounts(AccountCluster.HEAP_MEGABYTES));
+        // By default, a full collection leaves some garbage in place, which would count as used heap
+        command.add(1, "-XX:MarkSweepDeadRatio=0");
         command.addAll(Soak.SETTINGS);
         try (AccountCluster cluster = new AccountCluster(Database.POSTGRESQL, command, logs)) {
             Soak soak = new Soak(cluster, seed);
