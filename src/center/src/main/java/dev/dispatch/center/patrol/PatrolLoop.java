@@ -118,9 +118,11 @@ class PatrolLoop {
                 metrics.beats.record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
                 if (failure == null) {
                     dueRosters.complete(due, reports);
-                    reports.forEach((key, report) -> count(key, report, here.since()));
+                    // The lateness in a report ends when the beat is sent
+                    long beatMillis = Math.max(0, clock.millis() - here.since().toEpochMilli());
+                    reports.forEach((key, report) -> count(key, report, here.since(), beatMillis));
                     if (log.isDebugEnabled()) {
-                        logDelay(reports.values(), clock.millis() - here.since().toEpochMilli());
+                        logDelay(reports.values(), beatMillis);
                     }
                 } else {
                     beatFailures.handleError(failure); // its rosters are due again
@@ -133,7 +135,7 @@ class PatrolLoop {
         });
     }
 
-    /** The lateness in a report ends when the beat is sent. The benchmark reads the whole delay from this log line. */
+    /** The benchmark of a failover reads this log line. */
     private static void logDelay(Collection<TurnReport> reports, long beatMillis) {
         reports.stream()
                 .filter(report -> report.turns() > 0)
@@ -142,9 +144,9 @@ class PatrolLoop {
                 .ifPresent(millis -> log.debug("Finished turns up to {} ms after their deadline", millis));
     }
 
-    private void count(int key, TurnReport report, Instant now) {
+    private void count(int key, TurnReport report, Instant now, long beatMillis) {
         metrics.count(report);
-        takeovers.add(report, now.toEpochMilli());
+        takeovers.add(report, now.toEpochMilli(), beatMillis);
         report.fallen().forEach(name -> falls.add(new Fall(name, now)));
         if (!report.failure().isEmpty()) {
             rosterFailures.handleError(new IllegalStateException("Roster " + key + ": " + report.failure()));

@@ -37,12 +37,12 @@ final class TakeoverAggregator {
         this.migrations = migrations;
     }
 
-    /** Adds the workers of a roster if {@code report} is of its first beat here. */
-    synchronized void add(TurnReport report, long now) {
+    /** Adds the workers of a roster if {@code report} is of its first beat here, which took {@code beatMillis}. */
+    synchronized void add(TurnReport report, long now, long beatMillis) {
         Placement from = report.movedFrom();
         if (from != null) {
             int heroes = report.workers() + report.fallen().size();
-            Arrival arrival = new Arrival(from.city(), heroes, report.lateness().maxMillis(), now);
+            Arrival arrival = new Arrival(from.city(), heroes, report.lateness().maxMillis() + beatMillis, now);
             arrivals.merge(from.centerId(), arrival, Arrival::plus);
         }
     }

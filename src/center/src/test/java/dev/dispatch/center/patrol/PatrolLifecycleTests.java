@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.map.IMap;
 import dev.dispatch.center.cluster.Center;
+import dev.dispatch.center.cluster.Takeover;
 import dev.dispatch.center.registry.PlannedTerminations;
 import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.settings.CenterProperties;
@@ -19,12 +20,15 @@ import dev.dispatch.testing.Slow;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -81,6 +85,32 @@ class PatrolLifecycleTests extends SharedClusterTest {
         }
     }
 
+    @Test
+    void latenessOfATakeoverIncludesTheTimeOfItsBeat() {
+        TestCenter newcomer = cluster.start("Star City");
+        cluster.awaitSafe();
+        gotham.heroes().enlist(400);
+        cluster.patrol(Duration.ofSeconds(1));
+        cluster.awaitSafe();
+        newcomer.crash();
+        cluster.awaitSafe();
+        cluster.pass(Duration.ofSeconds(4)); // the first turns are now 1 s late
+        AtomicLong beatMillis = new AtomicLong();
+        InstantSource slow = () -> cluster.clock().instant().plusMillis(beatMillis.getAndSet(700));
+        List<Object> events = new ArrayList<>();
+        PatrolLoop loop = new Loop(events::add, new PatrolMetrics(new SimpleMeterRegistry()), slow);
+
+        loop.beat();
+        await().until(loop::isAnswered);
+        cluster.pass(Duration.ofSeconds(2));
+        loop.report();
+
+        assertThat(events)
+                .filteredOn(Takeover.class::isInstance)
+                .extracting("gapMillis")
+                .containsOnly(1_700L);
+    }
+
     private PatrolLifecycle lifecycle(PatrolLoop loop) {
         return new PatrolLifecycle(
                 gotham.hazelcast(),
@@ -94,12 +124,16 @@ class PatrolLifecycleTests extends SharedClusterTest {
 
     private class Loop extends PatrolLoop {
         Loop(ApplicationEventPublisher events, PatrolMetrics metrics) {
+            this(events, metrics, cluster.clock());
+        }
+
+        Loop(ApplicationEventPublisher events, PatrolMetrics metrics, InstantSource clock) {
             super(
                     gotham.bean(Rosters.class),
                     gotham.bean(TurnRules.class),
                     gotham.centers(),
                     gotham.bean(MigrationActivity.class),
-                    cluster.clock(),
+                    clock,
                     gotham.bean(CenterProperties.class),
                     events,
                     metrics,
