@@ -29,8 +29,7 @@ record Shape(
     private static final String TURNS_AND_CALLS = TURNS + " calls callP50 callP99 failed";
     private static final String HANDOVER = "turns p50 p99 latest stop join deploy";
     private static final String DEPLOY =
-            "In the deploy, one instance after the other stops gracefully and starts again, with a pause of 8 s after each step."
-                    + " Turns that an instance begins after its SIGTERM are not measured.";
+            "In the deploy, one instance after the other stops gracefully and starts again, with a pause of 8 s after each step.";
     private static final String DURABLE_PEERS = "dispatch await-store stored db-scheduler";
     private static final String ONE_TIME_PEERS = "dispatch await-store stored db-scheduler dbos";
     private static final String PEAK_AND_RATE =

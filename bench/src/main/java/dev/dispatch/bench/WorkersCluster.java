@@ -8,6 +8,7 @@ import dev.dispatch.bench.cluster.Node;
 import dev.dispatch.bench.cluster.PostgresqlStore;
 import dev.dispatch.bench.cluster.Wait;
 import dev.dispatch.bench.workers.Figures;
+import dev.dispatch.bench.workers.WorkersPeer;
 import dev.dispatch.bench.workers.Workload;
 import dev.dispatch.bench.workers.Workload.Pace;
 import java.time.Duration;
@@ -125,11 +126,10 @@ final class WorkersCluster {
         ask(List.of(leaving), "/pause");
         ask(others, "/settle", workload.withInstances(others.size()).encode());
         Wait.sleep(QUIET);
-        Figures last = figures(List.of(leaving));
         leaving.terminate();
         leaving.awaitEnd(STOP_LIMIT);
         Wait.sleep(ROUND);
-        return last.plus(figures(others));
+        return WorkersPeer.lastFigures(leaving.output()).plus(figures(others));
     }
 
     private Figures join(int index) {

@@ -43,9 +43,16 @@ public final class DbSchedulerSystem implements WorkerSystem {
                 .pollingInterval(Duration.ofMillis(100))
                 .pollUsingLockAndFetch(1, 4)
                 .enableImmediateExecution()
-                .registerShutdownHook()
                 .build();
         scheduler.start();
+    }
+
+    @Override
+    public void stopOnExit(Runnable afterwards) {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            scheduler.stop();
+            afterwards.run();
+        }));
     }
 
     @Override

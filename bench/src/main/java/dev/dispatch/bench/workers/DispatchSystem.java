@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -110,6 +111,11 @@ final class DispatchSystem implements WorkerSystem {
         return Hazelcast.getAllHazelcastInstances().stream()
                 .anyMatch(member -> member.getCluster().getMembers().size() == workload.instances()
                         && member.getPartitionService().isClusterSafe());
+    }
+
+    @Override
+    public void stopOnExit(Runnable afterwards) {
+        SpringApplication.getShutdownHandlers().add(afterwards);
     }
 
     @Override

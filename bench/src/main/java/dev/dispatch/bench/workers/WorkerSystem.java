@@ -11,6 +11,9 @@ interface WorkerSystem {
         return true;
     }
 
+    /** Has SIGTERM stop this instance gracefully, and then run an action. Only for systems that are measured with stops. */
+    default void stopOnExit(Runnable afterwards) {}
+
     void enlist(String name, Device device);
 
     default void enlist(Map<String, Device> devices) {

@@ -1,6 +1,7 @@
 package dev.dispatch.bench.workers;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.bench.cluster.BenchException;
 import dev.dispatch.bench.peer.PeerMember;
 import dev.dispatch.bench.peer.PeerOptions;
 import dev.dispatch.bench.peer.PeerServer;
@@ -20,6 +21,8 @@ public final class WorkersPeer implements Callable<Integer> {
 
     /** The threads for turns of db-scheduler. */
     static final int THREADS = 20;
+
+    private static final String LAST_FIGURES = "Last figures: ";
 
     @Mixin
     private final PeerOptions options = new PeerOptions();
@@ -60,6 +63,7 @@ public final class WorkersPeer implements Callable<Integer> {
                         serverPorts.length == 0 ? null : serverPorts[instance],
                         url.isEmpty() ? null : database());
         };
+        system.stopOnExit(() -> printLastFigures(application));
         PeerServer.create(options, new Member(system, application), new TurnMetrics())
                 .on("/start", () -> application.start(system, instance))
                 .on("/hurry", application::hurry)
@@ -68,6 +72,21 @@ public final class WorkersPeer implements Callable<Integer> {
                 .answer("/figures", () -> application.takeFigures().encode())
                 .start();
         return 0;
+    }
+
+    /** Turns still begin during a graceful stop, and nobody can ask for their figures afterwards. */
+    @SuppressWarnings("SystemOut") // the logging may have shut down
+    private static void printLastFigures(Application application) {
+        System.out.println(LAST_FIGURES + application.takeFigures().encode());
+    }
+
+    /** Reads what an instance has measured between the last request for its figures and the end of its graceful stop. */
+    public static Figures lastFigures(String output) {
+        return output.lines()
+                .filter(line -> line.startsWith(LAST_FIGURES))
+                .reduce((earlier, later) -> later)
+                .map(line -> Figures.decode(line.substring(LAST_FIGURES.length())))
+                .orElseThrow(() -> new BenchException("an instance has ended without its last figures"));
     }
 
     private DataSource database() {
