@@ -34,6 +34,7 @@ import dev.dispatch.grid.roster.WorkerQuery;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.testing.MemberSerialization;
 import dev.dispatch.testing.Slow;
+import java.io.File;
 import java.lang.reflect.Array;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -62,6 +63,8 @@ import org.springframework.test.json.JsonContent;
  */
 @Slow
 class GoldenFileTests extends SharedClusterTest {
+    private static final Path FIXTURES = Path.of("src/center/src/test/resources/compact");
+
     private static final Map<Class<?>, Object> SIMPLE = Map.of(
             byte.class,
             (byte) 6,
@@ -90,15 +93,12 @@ class GoldenFileTests extends SharedClusterTest {
         serialization = serialization(gotham.hazelcast());
     }
 
+    /** 962c71c0 writes the same bytes as bd7e38c7. */
     @Test
-    void objectsOfVersion010AreRead() {
-        assertRead(read("0.1.0"));
-    }
-
-    /** 962c71c0 writes the same bytes. */
-    @Test
-    void objectsOfBd7e38c7AreRead() {
-        assertRead(read("bd7e38c7"));
+    void objectsOfEarlierVersionsAreRead() {
+        assertThat(FIXTURES.toFile().listFiles((folder, name) -> name.endsWith(".txt")))
+                .hasSizeGreaterThanOrEqualTo(2)
+                .allSatisfy(file -> assertRead(read(file)));
     }
 
     @Test
@@ -179,8 +179,8 @@ class GoldenFileTests extends SharedClusterTest {
                 GenericRecordBuilder.compact(type).setString(field, value).build()));
     }
 
-    private Map<String, Data> read(String version) {
-        return contentOf(Objects.requireNonNull(getClass().getResource("/compact/" + version + ".txt")))
+    private Map<String, Data> read(File file) {
+        return contentOf(file)
                 .lines()
                 .map(line -> line.split(" "))
                 .collect(Collectors.toMap(
@@ -259,14 +259,19 @@ class GoldenFileTests extends SharedClusterTest {
         return written;
     }
 
-    /** Writes {@code compact/<version>.txt}. */
+    /** Writes {@code compact/<version>.txt}, and fails if that file exists. */
     public static void main(String... version) throws Exception {
+        Path file = FIXTURES.resolve(version[0] + ".txt");
+        if (Files.exists(file)) {
+            throw new IllegalArgumentException(file + " exists already, and a fixture never changes");
+        }
+
         TestCluster cluster = new TestCluster();
         String lines = written(cluster.start("Gotham").hazelcast()).entrySet().stream()
                 .map(type -> type.getKey() + " "
                         + Base64.getEncoder().encodeToString(type.getValue().toByteArray()) + "\n")
                 .collect(Collectors.joining());
-        Files.writeString(Path.of("src/center/src/test/resources/compact/" + version[0] + ".txt"), lines);
+        Files.writeString(file, lines);
         System.exit(0);
     }
 }
