@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
     <modelVersion>4.0.0</modelVersion>
 
     <parent>
@@ -23,13 +24,19 @@
             <url>https://www.apache.org/licenses/LICENSE-2.0</url>
         </license>
     </licenses>
-    <!-- Empty, or those of Spring Boot would be inherited -->
-    <url/>
+    <url>${release.repository}</url>
     <developers>
-        <developer/>
+        <developer>
+            <name>${release.developer}</name>
+            <email>${release.contact}</email>
+        </developer>
     </developers>
-    <scm>
-        <url/>
+    <scm child.scm.url.inherit.append.path="false"
+         child.scm.connection.inherit.append.path="false"
+         child.scm.developerConnection.inherit.append.path="false">
+        <url>${release.repository}</url>
+        <connection>${release.connection}</connection>
+        <developerConnection>${release.connection}</developerConnection>
     </scm>
 
     <modules>
@@ -44,8 +51,13 @@
         <java.version>17</java.version>
         <!-- The folder of this file, as the modules see it -->
         <dispatch.root>${project.basedir}/../..</dispatch.root>
-        <!-- The time of every file in the jar: two builds of one commit are identical. Change it with the version. -->
+        <!-- The time of every file in the jar: two builds of one commit are identical. A release has the time of its commit -->
         <project.build.outputTimestamp>2026-11-27T00:00:00Z</project.build.outputTimestamp>
+        <!-- Set by bin/release -->
+        <release.repository/>
+        <release.connection/>
+        <release.developer/>
+        <release.contact/>
 
         <!-- Spring Boot manages none of these -->
         <archunit.version>1.5.1</archunit.version>
@@ -251,16 +263,59 @@
             </properties>
         </profile>
         <profile>
-            <!-- ./mvnw -Dmaven.test.skip=true -Drelease.folder=/some/folder deploy -->
+            <!-- For bin/release. The starter and the bundle add their sources and Javadoc -->
             <id>release</id>
-            <activation>
-                <property>
-                    <name>release.folder</name>
-                </property>
-            </activation>
             <properties>
-                <altDeploymentRepository>folder::file:${release.folder}</altDeploymentRepository>
+                <maven.install.skip>true</maven.install.skip>
             </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>flatten-maven-plugin</artifactId>
+                        <!-- The last release that runs on Maven 3.8, which mvnw accepts -->
+                        <version>1.8.0</version>
+                        <executions>
+                            <execution>
+                                <!-- After the Shade plugin has removed the modules that the starter contains -->
+                                <phase>post-integration-test</phase>
+                                <goals>
+                                    <goal>flatten</goal>
+                                </goals>
+                                <configuration>
+                                    <flattenMode>ossrh</flattenMode>
+                                    <skip>${maven.deploy.skip}</skip>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-gpg-plugin</artifactId>
+                        <version>3.2.8</version>
+                        <executions>
+                            <execution>
+                                <goals>
+                                    <goal>sign</goal>
+                                </goals>
+                                <configuration>
+                                    <passphraseEnvName>RELEASE_PASSPHRASE</passphraseEnvName>
+                                    <skip>${maven.deploy.skip}</skip>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <!-- A flattened POM has no parent, so this one is not published -->
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-deploy-plugin</artifactId>
+                        <inherited>false</inherited>
+                        <configuration>
+                            <skip>true</skip>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
         </profile>
         <profile>
             <id>jdk-24</id>

@@ -13,7 +13,7 @@
 
     <artifactId>dispatch</artifactId>
     <name>Dispatch with drivers</name>
-    <description>The starter and the libraries and JDBC drivers that came with the first release. New applications use dispatch-spring-boot-starter</description>
+    <description>The starter with Micrometer, Spring JDBC and the drivers for PostgreSQL and SQLite. New applications use dispatch-spring-boot-starter</description>
 
     <!-- No pool and no Flyway: Spring Boot would configure them for the application -->
     <dependencies>
@@ -38,7 +38,7 @@
             <groupId>org.xerial</groupId>
             <artifactId>sqlite-jdbc</artifactId>
         </dependency>
-        <!-- The Flyway of an application may have got this from the first release. Without Flyway, it does nothing -->
+        <!-- The Flyway of an application may have got this from an early preview. Without Flyway, it does nothing -->
         <dependency>
             <groupId>org.flywaydb</groupId>
             <artifactId>flyway-database-postgresql</artifactId>
@@ -51,4 +51,41 @@
             </exclusions>
         </dependency>
     </dependencies>
+
+    <profiles>
+        <profile>
+            <id>release</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <!-- Maven Central demands both jars, although this module has no Java -->
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-jar-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>sources</id>
+                                <goals>
+                                    <goal>jar</goal>
+                                </goals>
+                                <configuration>
+                                    <classifier>sources</classifier>
+                                    <classesDirectory>src/placeholder</classesDirectory>
+                                </configuration>
+                            </execution>
+                            <execution>
+                                <id>javadoc</id>
+                                <goals>
+                                    <goal>jar</goal>
+                                </goals>
+                                <configuration>
+                                    <classifier>javadoc</classifier>
+                                    <classesDirectory>src/placeholder</classesDirectory>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

@@ -15,6 +15,11 @@
     <name>Dispatch Spring Boot starter</name>
     <description>Runs long-lived, stateful workers in a Spring Boot application. Contains a modified copy of Hazelcast, see META-INF/NOTICE</description>
 
+    <properties>
+        <!-- Whether the POM omits the modules that the jar contains -->
+        <reduce.pom>false</reduce.pom>
+    </properties>
+
     <dependencies>
         <!-- In the jar, with Hazelcast. Optional, so that applications do not get the two a second time -->
         <dependency>
@@ -91,11 +96,11 @@
                         <!-- Spring Boot's own execution, which is for executable jars -->
                         <id>default</id>
                         <configuration combine.self="override">
-                            <createDependencyReducedPom>false</createDependencyReducedPom>
+                            <createDependencyReducedPom>${reduce.pom}</createDependencyReducedPom>
                             <artifactSet>
                                 <includes>
-                                    <include>dev.dispatch:dispatch-grid</include>
-                                    <include>dev.dispatch:dispatch-core</include>
+                                    <include>${project.groupId}:dispatch-grid</include>
+                                    <include>${project.groupId}:dispatch-core</include>
                                     <include>com.hazelcast:hazelcast</include>
                                 </includes>
                             </artifactSet>
@@ -143,13 +148,13 @@
                                     </excludes>
                                 </filter>
                                 <filter>
-                                    <artifact>dev.dispatch:dispatch-grid</artifact>
+                                    <artifact>${project.groupId}:dispatch-grid</artifact>
                                     <excludes>
                                         <exclude>META-INF/MANIFEST.MF</exclude>
                                     </excludes>
                                 </filter>
                                 <filter>
-                                    <artifact>dev.dispatch:dispatch-core</artifact>
+                                    <artifact>${project.groupId}:dispatch-core</artifact>
                                     <excludes>
                                         <exclude>META-INF/MANIFEST.MF</exclude>
                                     </excludes>
@@ -185,13 +190,9 @@
     <profiles>
         <profile>
             <id>release</id>
-            <activation>
-                <property>
-                    <name>release.folder</name>
-                </property>
-            </activation>
             <properties>
                 <library.sources>${project.build.directory}/sources</library.sources>
+                <reduce.pom>true</reduce.pom>
             </properties>
             <build>
                 <plugins>

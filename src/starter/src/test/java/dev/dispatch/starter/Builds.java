@@ -27,6 +27,13 @@ final class Builds {
 
     private Builds() {}
 
+    /** Clones the last commit of this project. */
+    static void cloneProject(Path clone) throws IOException, InterruptedException {
+        String project = Path.of("").toAbsolutePath().toString();
+        Program.start(clone.resolve("..").normalize(), List.of("git", "clone", "-q", project, clone.toString()))
+                .awaitExit(0);
+    }
+
     /** The commits whose starters share a cluster with today's, from the oldest to the latest. */
     static List<String> compatibleStarters() throws IOException {
         String commits = PropertiesLoaderUtils.loadProperties(new FileSystemResource(".ci/upgrades.properties"))

@@ -11,7 +11,6 @@ import dev.dispatch.testing.Nightly;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,9 +20,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
-import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.web.client.RestClient;
 
-/** The example Site watch as others build and run it: in a folder of its own, with Dispatch from a clone and from a release. */
+/** The example Site watch as others build and run it: in a folder of its own, with Dispatch from a clone. */
 @Nightly
 class ExampleIT {
     private static final int SITES = 20;
@@ -78,34 +74,21 @@ class ExampleIT {
     }
 
     @BeforeAll
-    static void buildWithACloneAndWithARelease() throws Exception {
+    static void buildWithAClone() throws Exception {
         Path clone = folder.resolve("dispatch");
-        Path release = folder.resolve("release");
-        Program.start(
-                        folder,
-                        List.of(
-                                "git",
-                                "clone",
-                                "-q",
-                                Path.of("").toAbsolutePath().toString(),
-                                "dispatch"))
-                .awaitExit(0);
+        Builds.cloneProject(clone);
         Maven maven = Maven.withoutDispatch(folder.resolve("repository"));
         maven.run(clone, "-Dmaven.test.skip=true", "install");
-        build(maven, "installed", "");
 
-        maven.run(clone, "-Dmaven.test.skip=true", "-Drelease.folder=" + release, "-pl", "src/bundle", "-am", "deploy");
-        assertComplete(
-                release.resolve("dev/dispatch/dispatch-spring-boot-starter").resolve(Maven.VERSION));
-        String repository = "<repositories><repository><id>dispatch</id><url>%s</url></repository></repositories>"
-                .formatted(release.toUri());
-        build(Maven.withoutDispatch(folder.resolve("another-repository")), "released", repository);
+        Path example = folder.resolve("installed");
+        FileSystemUtils.copyRecursively(clone.resolve("examples/site-watch"), example);
+        maven.run(example, "package");
     }
 
     @Test
     void everySiteIsStillWatchedWhenAnInstanceIsKilled() throws Exception {
-        start("installed", port);
-        start("released", port + 1);
+        start(port);
+        start(port + 1);
 
         for (Program instance : instances) {
             instance.awaitOutput("Started WatchApplication");
@@ -192,47 +175,16 @@ class ExampleIT {
         return JsonPath.read(sites, "$[?(@.state.answer == 'Status 404')].center");
     }
 
-    /** Builds a copy of the example, whose pom gets {@code repositories}. */
-    private static void build(Maven maven, String name, String repositories) throws Exception {
-        Path example = folder.resolve(name);
-        FileSystemUtils.copyRecursively(folder.resolve("dispatch/examples/site-watch"), example);
-        Path pom = example.resolve("pom.xml");
-        Files.writeString(pom, Files.readString(pom).replace("<build>", repositories + "<build>"));
-        maven.run(example, "package");
-    }
-
-    /** The instances of all copies share one store. */
-    private void start(String name, int port) throws IOException {
+    /** The instances share one store. */
+    private void start(int port) throws IOException {
         instances.add(Program.java(
                 folder,
                 List.of(
                         "-jar",
-                        name + "/target/site-watch.jar",
+                        "installed/target/site-watch.jar",
                         "--server.port=" + port,
                         "--watch.interval=1s",
                         "--dispatch.cluster.name=" + folder.getFileName())));
-    }
-
-    private static void assertComplete(Path release) throws IOException {
-        assertThat(entries(file(release, "-sources.jar"))).contains("dev/dispatch/worker/Worker.java");
-        assertThat(entries(file(release, "-javadoc.jar")))
-                .contains("dev/dispatch/worker/Worker.html", "dev/dispatch/registry/RegistryUnavailableException.html")
-                .noneMatch(name -> name.contains("engine"));
-        assertThat(file(release, "-cyclonedx.json")).content().contains("pkg:maven/com.hazelcast/hazelcast@");
-    }
-
-    private static Path file(Path folder, String suffix) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(file -> file.toString().endsWith(suffix))
-                    .findFirst()
-                    .orElseThrow();
-        }
-    }
-
-    private static List<String> entries(Path jar) throws IOException {
-        try (ZipFile zip = new ZipFile(jar.toFile())) {
-            return zip.stream().map(ZipEntry::getName).toList();
-        }
     }
 
     /** Waits until each site was checked three times from now on. */

@@ -32,6 +32,7 @@ class ScriptTests {
                 "bin/example",
                 "bin/measure",
                 "bin/pictures",
+                "bin/release",
                 "bin/simulate",
                 "bin/test",
                 ".ci/build-commit",
