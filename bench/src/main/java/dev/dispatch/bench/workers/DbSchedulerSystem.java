@@ -70,6 +70,8 @@ public final class DbSchedulerSystem implements WorkerSystem {
     @Override
     public void enlistInTransaction(String name, Device device) {
         transactions.executeWithoutResult(transaction -> enlist(name, device));
+        // Immediate execution has looked for the task before the commit
+        scheduler.triggerCheckForDueExecutions();
     }
 
     private SchedulableInstance<Device> scheduled(String name, Device device) {
