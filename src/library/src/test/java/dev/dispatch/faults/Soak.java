@@ -28,8 +28,8 @@ final class Soak {
     private static final int COUNTERS = 1_000;
 
     /** The row of an ended worker stays for an hour, and then until the next cleanup, which runs every ten minutes. */
-    private static final String LIVING_OR_OVERDUE =
-            "dispatch_workers WHERE ended_at IS NULL OR to_timestamp(ended_at / 1000) < now() - interval '80 minutes'";
+    private static final String OVERDUE =
+            "dispatch_workers WHERE to_timestamp(ended_at / 1000) < now() - interval '80 minutes'";
 
     private static final List<String> TABLES = List.of("keys", "marks", "instances", "views");
     private static final List<String> QUEUES = List.of("messages", "outbox");
@@ -62,7 +62,7 @@ final class Soak {
                 "rows of workers that live, or ended over 80 minutes ago",
                 0,
                 DRAFTS,
-                each -> each.count(LIVING_OR_OVERDUE)));
+                each -> each.count(OVERDUE + " OR ended_at IS NULL")));
         gauges.addAll(tables);
     }
 
@@ -100,6 +100,7 @@ final class Soak {
         assertThat(cluster.count("dispatch_messages WHERE status = 'DEAD'"))
                 .as("dead letters")
                 .isZero();
+        assertThat(cluster.count(OVERDUE)).as("rows past their retention").isZero();
     }
 
     private long afterInterval(Duration interval) {
