@@ -7,6 +7,9 @@ on:
 
 permissions: {}
 
+env:
+  CENTRAL: https://central.sonatype.com/api/v1/publisher
+
 defaults:
   run:
     shell: bash
@@ -66,29 +69,39 @@ jobs:
           if-no-files-found: error
 
   # Comes first, because Maven Central validates a release and may refuse it
-  central:
+  upload:
     needs: [test, stage]
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 15
+    outputs:
+      id: ${{ steps.upload.outputs.id }}
     steps:
       - uses: actions/download-artifact@v8
         with:
           name: staged
-      - name: Publish the starter and the bundle
+      - name: Upload the starter and the bundle
+        id: upload
         env:
-          API: https://central.sonatype.com/api/v1/publisher
           CREDENTIALS: ${{ secrets.CENTRAL_USERNAME }}:${{ secrets.CENTRAL_PASSWORD }}
         run: |
-          token=$(printf %s "$CREDENTIALS" | base64 --wrap 0)
-          echo "::add-mask::$token"
-          post() {
-            : >answer
-            curl -sS --fail-with-body -X POST -H "Authorization: Bearer $token" -o answer "$@" || { cat answer; exit 1; }
-          }
-          post --form bundle=@maven-central.zip "$API/upload?name=dispatch-$GITHUB_REF_NAME&publishingType=AUTOMATIC"
-          id=$(<answer)
+          curl -sS --fail-with-body -H "Authorization: Bearer $(printf %s "$CREDENTIALS" | base64 --wrap 0)" \
+            --form bundle=@maven-central.zip "$CENTRAL/upload?name=dispatch-$GITHUB_REF_NAME&publishingType=AUTOMATIC" | tee id
+          echo "id=$(<id)" >>"$GITHUB_OUTPUT"
+
+  # A job of its own, because a re-run must not upload a published version again
+  central:
+    needs: upload
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - name: Wait until Maven Central has accepted the release
+        env:
+          CREDENTIALS: ${{ secrets.CENTRAL_USERNAME }}:${{ secrets.CENTRAL_PASSWORD }}
+          ID: ${{ needs.upload.outputs.id }}
+        run: |
           while sleep 10; do
-            post --retry 8 --retry-all-errors "$API/status?id=$id"
+            curl -sS --fail -H "Authorization: Bearer $(printf %s "$CREDENTIALS" | base64 --wrap 0)" \
+              --retry 8 --retry-all-errors -X POST -o answer "$CENTRAL/status?id=$ID"
             jq -c . answer
             case $(jq -r .deploymentState answer) in
               PUBLISHING | PUBLISHED) break ;;
