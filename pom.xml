@@ -53,6 +53,8 @@
         <dispatch.root>${project.basedir}/../..</dispatch.root>
         <!-- The time of every file in the jar: two builds of one commit are identical. A release has the time of its commit -->
         <project.build.outputTimestamp>2026-11-27T00:00:00Z</project.build.outputTimestamp>
+        <!-- Whether the starter's POM omits the modules that its jar contains -->
+        <reduce.pom>false</reduce.pom>
         <!-- Set by bin/release -->
         <release.repository/>
         <release.connection/>
@@ -263,9 +265,22 @@
             </properties>
         </profile>
         <profile>
+            <!-- An unsigned snapshot: ./mvnw -Dmaven.test.skip=true -Drelease.folder=/some/folder deploy -->
+            <id>folder</id>
+            <activation>
+                <property>
+                    <name>release.folder</name>
+                </property>
+            </activation>
+            <properties>
+                <altDeploymentRepository>folder::file:${release.folder}</altDeploymentRepository>
+            </properties>
+        </profile>
+        <profile>
             <!-- For bin/release. The starter and the bundle add their sources and Javadoc -->
             <id>release</id>
             <properties>
+                <reduce.pom>true</reduce.pom>
                 <maven.install.skip>true</maven.install.skip>
             </properties>
             <build>

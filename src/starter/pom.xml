@@ -15,11 +15,6 @@
     <name>Dispatch Spring Boot starter</name>
     <description>Runs long-lived, stateful workers in a Spring Boot application. Contains a modified copy of Hazelcast, see META-INF/NOTICE</description>
 
-    <properties>
-        <!-- Whether the POM omits the modules that the jar contains -->
-        <reduce.pom>false</reduce.pom>
-    </properties>
-
     <dependencies>
         <!-- In the jar, with Hazelcast. Optional, so that applications do not get the two a second time -->
         <dependency>
@@ -190,9 +185,13 @@
     <profiles>
         <profile>
             <id>release</id>
+            <activation>
+                <property>
+                    <name>release.folder</name>
+                </property>
+            </activation>
             <properties>
                 <library.sources>${project.build.directory}/sources</library.sources>
-                <reduce.pom>true</reduce.pom>
             </properties>
             <build>
                 <plugins>
