@@ -78,6 +78,7 @@ final class MemberNodeContext extends DefaultNodeContext {
                     node.partitionService.setMigrationInterceptor(new PartitionTablePublisher(node));
                 }
                 new FastFailover(node).start();
+                node.getClusterService().addMembershipListener(new PartitionSnapshotCleanup(node));
                 if (directory != null) {
                     directory.publish(node.getLocalMember().getSocketAddress());
                 }

@@ -25,6 +25,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +59,23 @@ class MemberLossTests {
 
         other.getLifecycleService().terminate();
         await().until(() -> member.getCluster().getMembers().size() == 1);
+    }
+
+    @Test
+    void lostMemberLeavesNoCopyOfThePartitionTable() {
+        HazelcastInstance member = start(MINUTE, HOUR);
+        HazelcastInstance other = start(MINUTE, HOUR);
+        LoopbackMembers.awaitPartitionTable(List.of(member, other));
+
+        other.getLifecycleService().terminate();
+        await().until(() -> member.getPartitionService().getPartitions().stream()
+                .allMatch(partition -> member.getCluster().getLocalMember().equals(partition.getOwner())));
+
+        await().until(() -> Accessors.getNode(member)
+                .partitionService
+                .getPartitionStateManager()
+                .snapshots()
+                .isEmpty());
     }
 
     /** The relay keeps listening, so only the listener of this test sees the port close. */
