@@ -180,8 +180,13 @@ class Cluster implements AutoCloseable {
 
     /** Waits until all instances are ready and healthy, and count each other as members. Returns that time. */
     long awaitWhole() throws IOException {
+        return awaitWhole(PATIENCE);
+    }
+
+    long awaitWhole(Duration patience) throws IOException {
         await(
                 "the cluster was whole",
+                patience,
                 () -> instances.stream()
                         .allMatch(instance -> instance.isReady()
                                 && instance.members().size() == instances.size()
@@ -198,14 +203,18 @@ class Cluster implements AutoCloseable {
 
     /** Waits for a condition, which the end of an instance would spoil. */
     void await(String what, BooleanSupplier condition) {
-        long deadline = System.currentTimeMillis() + PATIENCE.toMillis();
+        await(what, PATIENCE, condition);
+    }
+
+    private void await(String what, Duration patience, BooleanSupplier condition) {
+        long deadline = System.currentTimeMillis() + patience.toMillis();
         while (!condition.getAsBoolean()) {
             Optional<Instance> ended =
                     instances.stream().filter(Instance::hasEnded).findAny();
             if (ended.isPresent() || System.currentTimeMillis() > deadline) {
                 throw new IllegalStateException("%s before %s; the logs are in %s"
                         .formatted(
-                                ended.map(instance -> instance + " ended").orElse(PATIENCE.toSeconds() + " s passed"),
+                                ended.map(instance -> instance + " ended").orElse(patience.toSeconds() + " s passed"),
                                 what,
                                 folder));
             }

@@ -90,7 +90,7 @@ final class Soak {
             faults.merge(fault, 1, Integer::sum);
             chart.addFault(elapsed());
             fault.inject(cluster, random);
-            cluster.awaitWhole();
+            cluster.awaitWhole(fault.patience());
             cluster.awaitSafe();
             sampleUntil(Math.min(next, end));
         }

@@ -1,6 +1,7 @@
 package dev.dispatch.faults;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -17,6 +18,11 @@ enum SoakFault {
 
     private static final int MIN_MILLIS = 2_000;
     private static final int MAX_MILLIS = 45_000;
+
+    /** How long the recovery may take. An instance that loses its database twice in a row stays drained for five minutes. */
+    Duration patience() {
+        return this == CUT_OFF_DATABASE ? Cluster.PATIENCE.plusMinutes(5) : Cluster.PATIENCE;
+    }
 
     /** Returns when the fault is over. The first instance never ends, because a restart would hide its leaks. */
     void inject(Cluster cluster, Random random) throws IOException {

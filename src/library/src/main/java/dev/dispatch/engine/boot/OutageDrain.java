@@ -69,9 +69,13 @@ final class OutageDrain implements Runnable {
         } else if (now - answeredAt >= StoreStatus.TOLERANCE.toNanos()
                 && now - replaceableSince >= ALONE.toNanos()
                 && drain.drainTemporarily()) {
-            resumeAt = now - resumeAt < RELAPSE.toNanos() ? now + RELAPSE.toNanos() : now;
+            boolean isRelapse = now - resumeAt < RELAPSE.toNanos();
+            resumeAt = isRelapse ? now + RELAPSE.toNanos() : now;
             log.warn(
-                    "Only other instances reach the store; this instance drains, and resumes when the store answers it again");
+                    "Only other instances reach the store; this instance drains, and resumes when the store answers it again{}",
+                    isRelapse
+                            ? ". This has happened before, so it waits at least " + RELAPSE.toMinutes() + " minutes"
+                            : "");
         }
     }
 
