@@ -157,7 +157,7 @@ public final class MysqlServer implements DatabaseServer {
 
     /** Ends it as a crash would. It loses no commit. */
     public void kill() {
-        process.destroyForcibly().onExit().join();
+        Signals.kill(process);
     }
 
     /** Its connections stay open, and nothing answers. */

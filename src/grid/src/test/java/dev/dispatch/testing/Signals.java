@@ -28,4 +28,12 @@ public final class Signals {
             throw new UncheckedIOException(e);
         }
     }
+
+    /** Sends SIGKILL unless the process has ended, and waits for its end. */
+    public static void kill(Process process) {
+        // After the end, onExit() would wait for any other process or thread that has got the same id
+        if (process.isAlive()) {
+            process.destroyForcibly().onExit().join();
+        }
+    }
 }

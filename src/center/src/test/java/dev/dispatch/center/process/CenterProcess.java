@@ -128,8 +128,7 @@ final class CenterProcess {
 
     /** SIGKILL. */
     void kill() {
-        process.destroyForcibly();
-        process.onExit().join();
+        Signals.kill(process);
     }
 
     /** SIGSTOP: sockets stay open, but nothing answers. */

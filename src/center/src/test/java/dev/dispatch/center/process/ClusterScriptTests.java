@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.dispatch.testing.Signals;
 import dev.dispatch.testing.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -76,7 +77,7 @@ class ClusterScriptTests {
     void stopAll() {
         for (Process script : scripts) {
             List<ProcessHandle> children = script.descendants().toList();
-            script.destroyForcibly().onExit().join();
+            Signals.kill(script);
             children.forEach(ProcessHandle::destroyForcibly);
         }
         servers.forEach(server -> server.stop(0));

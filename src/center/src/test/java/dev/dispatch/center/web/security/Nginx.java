@@ -3,6 +3,7 @@ package dev.dispatch.center.web.security;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Signals;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -79,7 +80,7 @@ final class Nginx implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        process.destroyForcibly().onExit().join();
+        Signals.kill(process);
         FileSystemUtils.deleteRecursively(folder);
     }
 
