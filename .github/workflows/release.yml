@@ -106,6 +106,10 @@ jobs:
             case $(jq -r .deploymentState answer) in
               PUBLISHING | PUBLISHED) break ;;
               PENDING | VALIDATING | VALIDATED) ;;
+              FAILED)
+                echo '::error::Maven Central has refused the release; fix the cause, and re-run all jobs'
+                exit 1
+                ;;
               *) exit 1 ;;
             esac
           done
