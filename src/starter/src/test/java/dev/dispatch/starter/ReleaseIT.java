@@ -94,8 +94,25 @@ class ReleaseIT {
     @ParameterizedTest
     @ValueSource(strings = {STARTER, "dispatch"})
     void applicationOfTheTutorialTakesATurn(String artifact, @TempDir Path office) throws Exception {
+        assertTutorialTakesATurn(office, staged("repository"), NAMESPACE, artifact, VERSION);
+    }
+
+    @Test
+    void snapshotInAFolderNeedsNoKey(@TempDir Path office) throws Exception {
+        Path clone = folder.resolve("snapshot");
+        Path snapshots = folder.resolve("snapshots");
+        Builds.cloneProject(clone);
+
+        Maven.withoutDispatch(folder.resolve("developer"))
+                .run(clone, "-Dmaven.test.skip=true", "-Drelease.folder=" + snapshots, "deploy");
+
+        assertTutorialTakesATurn(office, snapshots, "dev.dispatch", "dispatch", Maven.VERSION);
+    }
+
+    private void assertTutorialTakesATurn(Path office, Path source, String group, String artifact, String version)
+            throws Exception {
         String repository = "<repositories><repository><id>staged</id><url>%s</url></repository></repositories>"
-                .formatted(staged("repository").toUri());
+                .formatted(source.toUri());
         Matcher listing = Pattern.compile("(?s)Save this as `(.*?)`:\\s+```\\w+\\R(.*?)```")
                 .matcher(Files.readString(Path.of("docs/library/tutorial.md")));
         while (listing.find()) {
@@ -107,7 +124,7 @@ class ReleaseIT {
                             .replaceAll(
                                     "<groupId>.*\\s+<artifactId>" + STARTER + ".*\\s+<version>.*",
                                     "<groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version>"
-                                            .formatted(NAMESPACE, artifact, VERSION))
+                                            .formatted(group, artifact, version))
                             .replace("<build>", repository + "<build>"));
         }
         Maven.withoutDispatch(office.resolve("repository")).run(office, "package");
