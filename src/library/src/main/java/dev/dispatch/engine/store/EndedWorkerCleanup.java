@@ -7,6 +7,7 @@ import dev.dispatch.grid.store.StoreTable;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +35,10 @@ final class EndedWorkerCleanup implements FencedTable.Cleanup {
 
     private final Supplier<Database> connections;
     private final Deque<Pass> passes = new ArrayDeque<>();
+
+    /** The rosters that have been on this instance since the latest passes began. */
+    private final Set<RosterId> covered = new HashSet<>();
+
     private Map<String, Duration> keptFor = Map.of();
     private int maxKept = MAX_KEPT;
     private long startedAt;
@@ -52,8 +57,12 @@ final class EndedWorkerCleanup implements FencedTable.Cleanup {
     public boolean runBatch(Set<RosterId> loaded, int rows, long now) {
         Map<String, List<Integer>> keys = loaded.stream()
                 .collect(Collectors.groupingBy(RosterId::kind, Collectors.mapping(RosterId::key, Collectors.toList())));
-        if (Math.abs(now - startedAt) > INTERVAL_MILLIS) {
+        covered.retainAll(loaded);
+        // A new roster does not wait for the interval, because it could move on before each cleanup of each owner
+        boolean hasMissedRosters = passes.isEmpty() && !covered.containsAll(loaded);
+        if (hasMissedRosters || Math.abs(now - startedAt) > INTERVAL_MILLIS) {
             startedAt = now;
+            covered.addAll(loaded);
             passes.clear();
             keys.keySet().forEach(kind -> passes.add(new Pass(kind, Long.MAX_VALUE, maxKept)));
         }

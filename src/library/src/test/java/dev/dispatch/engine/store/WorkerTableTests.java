@@ -42,6 +42,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The contract of the table, which each database keeps. {@link ApplicationDatabaseTests} has the rest of it. */
@@ -336,6 +338,33 @@ class WorkerTableTests {
         assertThat(new JdbcTemplate(pool)
                         .queryForList("SELECT concat(kind, roster, name) FROM dispatch_workers", String.class))
                 .containsExactlyInAnyOrder("sites5Recent", "sites6Old", "mails5Old");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sites", "mails"})
+    void rosterThatArrivesBetweenTwoCleanupsDoesNotWaitForTheSecond(String kind) {
+        RosterId arriving = new RosterId(kind, 6);
+        Checkpoints.save(table, Map.of(arriving, List.of(ended("Old", NOW - DAY))));
+        Checkpoints.cleanUp(table.cleanups(), Set.of(SITES), NOW);
+        assertThat(rows()).containsExactly("Old");
+
+        Checkpoints.cleanUp(table.cleanups(), Set.of(SITES, arriving), NOW + 60_000);
+
+        assertThat(rows()).isEmpty();
+    }
+
+    @Test
+    void rosterThatLeavesDuringACleanupIsCleanedWhenItReturns() {
+        RosterId moving = new RosterId("sites", 6);
+        Checkpoints.save(table, Map.of(moving, List.of(ended("Old", NOW - DAY))));
+        EndedWorkerCleanup ends = new EndedWorkerCleanup(table::database);
+        assertThat(ends.runBatch(Set.of(SITES, moving), 2, NOW)).isTrue();
+        Checkpoints.cleanUp(List.of(ends), Set.of(SITES), NOW);
+        assertThat(rows()).containsExactly("Old");
+
+        Checkpoints.cleanUp(List.of(ends), Set.of(SITES, moving), NOW + 60_000);
+
+        assertThat(rows()).isEmpty();
     }
 
     private static WorkerSnapshot ended(String name, long endedAt) {
