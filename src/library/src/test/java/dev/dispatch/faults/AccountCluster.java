@@ -144,14 +144,19 @@ final class AccountCluster extends Cluster {
     }
 
     void assertEachDepositAppliedOnce(Instance auditor) {
+        auditAtRest(auditor);
+        String context = "of %d acknowledged deposits; the logs are in %s".formatted(deposits.acknowledged(), folder());
+        assertThat(deposits.missing()).as("lost %s", context).isEmpty();
+        assertThat(deposits.doubled()).as("doubled %s", context).isEmpty();
+    }
+
+    /** Stops the deposits, and finds out which of them are lost or doubled. */
+    void auditAtRest(Instance auditor) {
         stopDeposits();
         audit(auditor);
         if (!deposits.missing().isEmpty()) {
             // The repeat of a failed deposit can succeed during the first audit
             audit(auditor);
         }
-        String context = "of %d acknowledged deposits; the logs are in %s".formatted(deposits.acknowledged(), folder());
-        assertThat(deposits.missing()).as("lost %s", context).isEmpty();
-        assertThat(deposits.doubled()).as("doubled %s", context).isEmpty();
     }
 }

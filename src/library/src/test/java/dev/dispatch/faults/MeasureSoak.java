@@ -59,6 +59,7 @@ public final class MeasureSoak {
             String report = heading + soak.report();
             Files.writeString(logs.resolve("results.md"), report);
             System.out.printf("%s%nWrote results.md and soak.svg to %s%n", report, logs);
+            soak.verify();
             if (duration.compareTo(SHORTEST_FOR_LEVELS) < 0) {
                 System.out.printf("Growth fails only a run of %d minutes or more.%n", SHORTEST_FOR_LEVELS.toMinutes());
                 return true;

@@ -31,6 +31,7 @@ final class Soak {
     private static final String OVERDUE =
             "dispatch_workers WHERE to_timestamp(ended_at / 1000) < now() - interval '80 minutes'";
 
+    private static final String DEAD_LETTERS = "dispatch_messages WHERE status = 'DEAD'";
     private static final List<String> TABLES = List.of("keys", "marks", "instances", "views");
     private static final List<String> QUEUES = List.of("messages", "outbox");
 
@@ -75,7 +76,7 @@ final class Soak {
         return Long.parseLong(cluster.first().ask(call));
     }
 
-    /** Throws if a deposit is lost or doubled, an instance ends by itself, or the cluster does not recover. */
+    /** Throws if a deposit is doubled, an instance ends by itself, or the cluster does not recover. */
     void run(Duration duration, Duration interval) throws IOException {
         cluster.open(3);
         cluster.deposits().startWithKeys(Way.values());
@@ -96,10 +97,13 @@ final class Soak {
         }
         cluster.stopDeposits();
         cluster.awaitDelivery();
+        cluster.auditAtRest(cluster.first());
+    }
+
+    /** Throws if the run has lost or doubled a deposit, or has left rows behind. */
+    void verify() {
         cluster.assertEachDepositAppliedOnce();
-        assertThat(cluster.count("dispatch_messages WHERE status = 'DEAD'"))
-                .as("dead letters")
-                .isZero();
+        assertThat(cluster.count(DEAD_LETTERS)).as("dead letters").isZero();
         assertThat(cluster.count(OVERDUE)).as("rows past their retention").isZero();
     }
 
@@ -157,6 +161,7 @@ final class Soak {
     String report() {
         return """
                 - %s
+                - at the end: %d dead letters, %d rows past their retention
                 - faults: %s
                 - one-time workers: %d
                 - repeating workers: %d, each with at least %d turns
@@ -167,6 +172,8 @@ final class Soak {
                 %s
                 """.formatted(
                         changes(),
+                        cluster.count(DEAD_LETTERS),
+                        cluster.count(OVERDUE),
                         faults,
                         drafts,
                         COUNTERS,
