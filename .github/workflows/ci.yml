@@ -21,7 +21,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 150
     # The scripts need root on Debian. .ci/nightly starts its own Docker engine, whose data cannot be on an overlay file system.
     container:
       image: debian:bookworm
