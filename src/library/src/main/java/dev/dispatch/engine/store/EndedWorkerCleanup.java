@@ -36,7 +36,7 @@ final class EndedWorkerCleanup implements FencedTable.Cleanup {
     private final Supplier<Database> connections;
     private final Deque<Pass> passes = new ArrayDeque<>();
 
-    /** The rosters that have been on this instance since the latest passes began. */
+    /** The rosters that were loaded at every batch since the latest passes began. */
     private final Set<RosterId> covered = new HashSet<>();
 
     private Map<String, Duration> keptFor = Map.of();
@@ -58,7 +58,7 @@ final class EndedWorkerCleanup implements FencedTable.Cleanup {
         Map<String, List<Integer>> keys = loaded.stream()
                 .collect(Collectors.groupingBy(RosterId::kind, Collectors.mapping(RosterId::key, Collectors.toList())));
         covered.retainAll(loaded);
-        // A new roster does not wait for the interval, because it could move on before each cleanup of each owner
+        // Clean a new roster at once, because a roster that moves often could miss every periodic pass
         boolean hasMissedRosters = passes.isEmpty() && !covered.containsAll(loaded);
         if (hasMissedRosters || Math.abs(now - startedAt) > INTERVAL_MILLIS) {
             startedAt = now;
