@@ -230,7 +230,7 @@ public final class PostgresqlServer implements DatabaseServer {
         return "jdbc:postgresql://127.0.0.1:%d/%s".formatted(port, database);
     }
 
-    /** Starts it, or continues it after a signal. */
+    /** Starts it, or continues it after {@link #freeze}. */
     @Override
     public void start() {
         if (Files.exists(data.resolve("postmaster.pid"))) {
@@ -250,12 +250,19 @@ public final class PostgresqlServer implements DatabaseServer {
         run(command("pg_ctl", "stop", "-m", "immediate", "-w"));
     }
 
-    /** Sends a signal to all its processes. */
-    public void signal(String signal) {
+    /** Its connections stay open, and nothing answers. */
+    public void freeze() {
+        signal("STOP");
+    }
+
+    /** Sends STOP or CONT to all its processes. */
+    private void signal(String signal) {
         ProcessHandle server = ProcessHandle.of(pid()).orElseThrow();
+        // A stopped server neither starts nor reaps processes, so their list stays valid
+        Signals.send("STOP", server.pid());
         Signals.send(
                 signal,
-                Stream.concat(Stream.of(server), server.descendants())
+                Stream.concat(server.children(), Stream.of(server))
                         .mapToLong(ProcessHandle::pid)
                         .toArray());
     }

@@ -116,7 +116,7 @@ class StoreFaultTests {
         gotham.enlist("Batman");
         RunningStore.awaitSaved(cluster);
 
-        server.signal("STOP");
+        server.freeze();
         gotham.heroes().enlist(300);
         RunningStore.awaitFailure(cluster, gotham, url + " failed: ");
         server.start();

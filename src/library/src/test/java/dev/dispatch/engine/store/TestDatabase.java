@@ -34,7 +34,7 @@ enum TestDatabase {
     /** Of a server, as are {@link #crash} and {@link #start}. */
     void freeze() {
         if (this == POSTGRESQL) {
-            PostgresqlServer.shared().signal("STOP");
+            PostgresqlServer.shared().freeze();
         } else {
             mysql().freeze();
         }
