@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.boot.CounterApplication.Add;
+import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Turn;
@@ -15,7 +16,6 @@ import dev.dispatch.worker.Workers;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -83,14 +83,15 @@ class FullPoolTests {
         var instance = cluster.start("--dispatch.store.type=none");
         Workers<Integer> counters = countersOf(instance);
         HikariDataSource pool = instance.getBean(HikariDataSource.class);
-        Phaser workerIsBusy = new Phaser(CONNECTIONS);
+        CompletableFuture<Boolean> workerIsBusy = new CompletableFuture<>();
 
         List<String> failures = failuresOf(instance, CONNECTIONS, number -> {
             if (number == 0) {
                 counters.send("Counter", new Add(100));
                 await().until(() -> pool.getHikariPoolMXBean().getThreadsAwaitingConnection() == 1);
+                workerIsBusy.complete(true);
             }
-            workerIsBusy.arriveAndAwaitAdvance();
+            assertThat(workerIsBusy).succeedsWithin(PatientWaits.LIMIT);
             if (method.equals("put")) {
                 counters.put("Counter", 1);
             } else {
@@ -141,7 +142,7 @@ class FullPoolTests {
                                     if (begun.incrementAndGet() == CONNECTIONS) {
                                         poolIsFull.complete(true);
                                     }
-                                    poolIsFull.join();
+                                    assertThat(poolIsFull).succeedsWithin(PatientWaits.LIMIT);
                                     request.accept(number);
                                 }),
                                 task -> new Thread(task).start())

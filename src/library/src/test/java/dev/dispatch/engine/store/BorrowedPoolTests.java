@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.testing.DatabaseSource;
+import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Receiver;
@@ -68,7 +69,7 @@ class BorrowedPoolTests {
                                 if (begun.incrementAndGet() == CONNECTIONS) {
                                     poolIsFull.complete(true);
                                 }
-                                poolIsFull.join();
+                                assertThat(poolIsFull).succeedsWithin(PatientWaits.LIMIT);
                                 accounts.send(name, new Deposit("payment", 100));
                                 accounts.send(name, new Deposit("payment", 100));
                             })))
