@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class PostgresqlServerTests {
     /** Each session is a process, which can end while the others get their signal. */
     @Test
-    void serverFreezesAndContinuesWhileSessionsEnd() {
+    void sessionThatEndsDoesNotFailAFreezeOrAStart() {
         PostgresqlServer server = PostgresqlServer.shared();
         CompletableFuture<Void> sessions = CompletableFuture.runAsync(() -> {
             for (int session = 0; session < 30; session++) {
