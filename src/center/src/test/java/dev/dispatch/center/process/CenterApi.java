@@ -42,9 +42,11 @@ record CenterApi(URI url, String password) {
     /** Waits until each center has heroes, and all heroes have their backups, as an operator would before stopping the next center. */
     static void awaitBackups(List<CenterApi> centers) {
         await().atMost(Duration.ofSeconds(60))
-                .until(() -> centers.stream()
-                        .allMatch(center ->
-                                center.metric("dispatch_backups_safe") == 1 && center.metric("dispatch_heroes") > 0));
+                .until(() -> centers.stream().allMatch(center -> center.metric("dispatch_heroes") > 0));
+        // One at a time: on a busy machine, the result of a center's check expires while the others are asked
+        for (CenterApi center : centers) {
+            await().atMost(Duration.ofSeconds(60)).until(() -> center.metric("dispatch_backups_safe") == 1);
+        }
     }
 
     boolean isReady() {
