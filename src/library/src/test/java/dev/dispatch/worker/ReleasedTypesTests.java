@@ -22,11 +22,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  * 5596eab3.
  */
 @ParameterizedClass
-@ValueSource(strings = {"35a3e0a", "732c7881", "5596eab3"})
+@ValueSource(strings = {"35a3e0a", "732c7881", "5596eab3", "5d735c8a"})
 class ReleasedTypesTests {
     private static final List<Class<?>> TYPES = List.of(
             AutoConfigureTestWorkers.class,
             DeadLetterEvent.class,
+            Ended.class,
+            GiveUpHandler.class,
             InsufficientMemoryException.class,
             Kind.class,
             MailboxFullException.class,

@@ -29,6 +29,8 @@ class ReleasedProgramIT {
             new Release(RELEASE, "com.example.shop.Shop", "The shop is open", Builds.TEST_LIBRARIES);
     private static final Release BANK =
             new Release("5596eab3", "com.example.bank.Bank", "The bank is open", Builds.TEST_LIBRARIES);
+    private static final Release POST =
+            new Release("5d735c8a", "com.example.post.Post", "The post office is open", Builds.TEST_LIBRARIES);
     private static final Path SOURCES = Path.of("src/starter/src/test/resources/released");
     private static final int SIGTERM_STATUS = 143;
 
@@ -47,6 +49,11 @@ class ReleasedProgramIT {
     @Test
     void programOf5596eab3StillCompiles() throws IOException {
         compile(BANK, Host.JAR);
+    }
+
+    @Test
+    void programOf5d735c8aStillCompiles() throws IOException {
+        compile(POST, Host.JAR);
     }
 
     @Test
@@ -101,6 +108,22 @@ class ReleasedProgramIT {
         assertThat(run(BANK, Host.JAR, database))
                 .contains(atEachStart)
                 .contains("Accounts [Ada=300, Bob=46, Cy=5, Dee=1]", nextInterest);
+    }
+
+    @Test
+    void programOf5d735c8aContinuesFromTheLatestRelease() throws Exception {
+        String database = PostgresqlServer.shared().createDatabase();
+        Path released = Builds.latestCompatibleStarter(folder);
+        compile(POST, released);
+        String outcomes = "[Ada delivered, Bob returned after a failure, Cy gave up, Dee terminated]";
+
+        assertThat(run(POST, released, database))
+                .contains(
+                        "Tested " + outcomes,
+                        "Found [Ada unknown, Bob unknown, Cy unknown, Dee unknown]",
+                        "Parcels " + outcomes);
+        assertThat(run(POST, Host.JAR, database))
+                .contains("Tested " + outcomes, "Found " + outcomes, "Parcels " + outcomes);
     }
 
     @Test

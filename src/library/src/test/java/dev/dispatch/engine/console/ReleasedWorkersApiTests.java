@@ -10,6 +10,7 @@ import dev.dispatch.engine.boot.EngineInternals;
 import dev.dispatch.engine.boot.Wallets;
 import dev.dispatch.engine.boot.Wallets.Deposit;
 import dev.dispatch.engine.boot.Wallets.Wallet;
+import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -44,24 +45,27 @@ import tools.jackson.databind.json.JsonMapper;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReleasedWorkersApiTests {
     /** The oldest comes last, because its requests terminate the workers. */
-    private static final List<String> VERSIONS = List.of("962c71c0", "bd7e38c7", "5596eab3", "732c7881", "35a3e0a");
+    private static final List<String> VERSIONS =
+            List.of("5d735c8a", "962c71c0", "bd7e38c7", "5596eab3", "732c7881", "35a3e0a");
 
+    private final int port = FreePorts.first();
     private final Path store;
     private final ConfigurableApplicationContext application;
     private final MockMvcTester mvc;
 
     ReleasedWorkersApiTests(@TempDir Path folder) {
         store = folder.resolve("workers.db");
-        application = DeviceApplication.start(
-                Wallets.ARGUMENT,
-                "--spring.application.version=1.0",
-                "--dispatch.web.local=true",
-                "--dispatch.store.type=sqlite",
-                "--dispatch.store.file=" + store,
-                "--dispatch.workers.devices.retry-after=1h",
-                "--dispatch.workers.reports.timeout=1h",
-                "--dispatch.workers.reports.limit=1",
-                "--dispatch.workers.wallets.timeout=1h");
+        application = DeviceApplication.builder(port)
+                .run(
+                        Wallets.ARGUMENT,
+                        "--spring.application.version=1.0",
+                        "--dispatch.web.local=true",
+                        "--dispatch.store.type=sqlite",
+                        "--dispatch.store.file=" + store,
+                        "--dispatch.workers.devices.retry-after=1h",
+                        "--dispatch.workers.reports.timeout=1h",
+                        "--dispatch.workers.reports.limit=1",
+                        "--dispatch.workers.wallets.timeout=1h");
         mvc = MockMvcTester.create(MockMvcBuilders.webAppContextSetup((WebApplicationContext) application)
                 .build());
     }
@@ -110,6 +114,16 @@ class ReleasedWorkersApiTests {
             assertThat(answer("GET /dispatch/api/workers/wallets/Receiving")).contains(".receiving: string");
             assertThat(answer("GET /dispatch/api/workers/recurring/audit")).contains(".lastFailure: object");
         });
+    }
+
+    /** The second instance only calls, so no worker moves. */
+    @BeforeAll
+    void letAnInstanceLeave() {
+        DeviceApplication.builder(port)
+                .run("--dispatch.caller-only=true", "--dispatch.store.type=sqlite", "--dispatch.store.file=" + store)
+                .close();
+        await().untilAsserted(
+                        () -> assertThat(answer("GET /dispatch/api/instances")).contains(".departures[]: object"));
     }
 
     /** The row stays in the outbox, because no instance has its kind. */

@@ -117,6 +117,11 @@ class ReleasedWorkersTests {
         assertAccountsOpenWhole(TestDatabase.POSTGRESQL, "962c71c0/workers", (api, sql) -> {});
     }
 
+    @Test
+    void storeOf5d735c8aOpensWholeWithItsMessagesKeysAndJob() throws IOException {
+        assertAccountsOpenWhole(TestDatabase.POSTGRESQL, "5d735c8a/workers", (api, sql) -> {});
+    }
+
     /**
      * The account "gone" was terminated while the lookup of keys failed. So its two waiting deposits have the status
      * {@code UNCHECKED}. The key "first" is a repeat, and the key "second" is new.

@@ -21,12 +21,12 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Programs that were written against a released version keep working: its calls, fields and metrics are still there.
- * 962c71c0 has the API and the metrics of bd7e38c7.
+ * 962c71c0 has the API and the metrics of bd7e38c7. 5d735c8a adds no metric.
  */
 @CenterTest
 @Slow
 @ParameterizedClass
-@ValueSource(strings = {"9602d68", "bd7e38c7"})
+@ValueSource(strings = {"9602d68", "bd7e38c7", "5d735c8a"})
 class ReleasedApiTests {
     private static final Path RELEASED = Path.of("src/center/src/test/resources/released");
 
