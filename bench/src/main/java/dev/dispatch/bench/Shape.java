@@ -102,6 +102,21 @@ record Shape(
                     "dispatch db-scheduler",
                     HANDOVER + " callP50 callP99 failed callCount turnCount",
                     new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT).withRate(50)),
+            withStore(
+                    "deploy-busy",
+                    "Callers enlist 50 new workers a second as in the shape deploy, beside repeating workers of another kind."
+                            + " The calls are messages for the repeating workers. "
+                            + DEPLOY,
+                    "dispatch",
+                    HANDOVER + " newP50 newP99 newLatest callP50 callP99 callMax failed callCount",
+                    new Workload(20_000, EVERY).withNewWorkers(50),
+                    new Workload(20_000, EVERY, Calls.SEND).withRate(300).withNewWorkers(50)),
+            withStore(
+                    "deploy-two",
+                    "Repeating workers at two instances, so each new instance joins a single one. " + DEPLOY,
+                    "dispatch",
+                    HANDOVER,
+                    new Workload(2_000, EVERY).withInstances(2)),
             inMemory(
                     "scrape",
                     "Each instance renders its metrics for Prometheus about once a second. A scrape counts as a call.",

@@ -105,6 +105,8 @@ final class WorkersCluster {
 
     /** Stops one instance after the other gracefully, and starts it again. */
     Measurements rollingDeploy() {
+        announceWorkload(); // drops the calls that are overdue since the warm-up
+        Wait.sleep(QUIET);
         ask(cluster.nodes(), "/figures"); // resets them
         long start = System.nanoTime();
         Figures stops = stop(0);
@@ -184,11 +186,15 @@ final class WorkersCluster {
                 .with("callCount", figures.calls().getTotalCount())
                 .with("callP50", millis(figures.calls(), 50))
                 .with("callP99", millis(figures.calls(), 99))
+                .with("callMax", millis(figures.calls(), 100))
                 .with("failed", figures.failedCalls())
                 .with("turnCount", figures.lateness().getTotalCount())
                 .with("p50", millis(figures.lateness(), 50))
                 .with("p99", millis(figures.lateness(), 99))
-                .with("latest", millis(figures.lateness(), 100));
+                .with("latest", millis(figures.lateness(), 100))
+                .with("newP50", millis(figures.newWorkers(), 50))
+                .with("newP99", millis(figures.newWorkers(), 99))
+                .with("newLatest", millis(figures.newWorkers(), 100));
     }
 
     private CpuUsage cpuUsage() {

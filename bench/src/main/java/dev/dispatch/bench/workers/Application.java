@@ -7,6 +7,7 @@ import dev.dispatch.bench.workers.Workload.Pace;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,11 +29,18 @@ final class Application {
     private final AtomicLong figuresSince = new AtomicLong(System.nanoTime());
     private final Semaphore ahead = new Semaphore(MAX_AHEAD);
     private final Arrivals arrivals = new Arrivals();
+    private final Optional<Application> secondKind;
     private volatile Workload workload;
     private volatile int speed = 1;
 
     Application(Workload workload) {
         this.workload = workload;
+        this.secondKind = workload.secondKind().map(Application::new);
+    }
+
+    /** See {@link Workload#secondKind}. */
+    Optional<Application> secondKind() {
+        return secondKind;
     }
 
     Workload workload() {
@@ -67,9 +75,11 @@ final class Application {
                 });
     }
 
-    /** Handles a message, which counts as a turn that was due when the message was sent. */
+    /** Handles a message. Unless the workers also take turns, it counts as a turn that was due when it was sent. */
     Device receive(Device device, Instant sentAt) {
-        lateness.recordValue(microsSince(sentAt));
+        if (workload.pace() == Pace.ASLEEP) {
+            lateness.recordValue(microsSince(sentAt));
+        }
         ahead.release();
         return device.checked(device.dueAt());
     }
@@ -81,6 +91,7 @@ final class Application {
             String name = "caller-%d-%d".formatted(ProcessHandle.current().pid(), caller);
             new Thread(() -> callForever(system, name), name).start();
         }
+        secondKind.ifPresent(second -> second.start(system.secondKind(), instance));
     }
 
     /** Runs the same work at full load until {@link #settle}. */
@@ -92,6 +103,7 @@ final class Application {
     /** Stops the calls until {@link #settle}. */
     void pause() {
         restartCalls(0);
+        secondKind.ifPresent(Application::pause);
     }
 
     /** Goes on with a workload that {@linkplain Workload#canFollow can follow} the present one. */
@@ -99,6 +111,7 @@ final class Application {
         workload = next;
         speed = 1;
         restartCalls(next.hasRate() ? (double) next.rate() / next.instances() : Arrivals.UNLIMITED);
+        secondKind.ifPresent(second -> second.settle(next.secondKind().orElseThrow()));
     }
 
     private void restartCalls(double perSecond) {
@@ -143,10 +156,13 @@ final class Application {
 
     Figures takeFigures() {
         long now = System.nanoTime();
-        return new Figures(
+        Figures own = Figures.of(
                 lateness.getIntervalHistogram(),
                 calls.getIntervalHistogram(),
                 failedCalls.getAndSet(0),
                 now - figuresSince.getAndSet(now));
+        return secondKind
+                .map(second -> own.withSecondKind(second.takeFigures()))
+                .orElse(own);
     }
 }

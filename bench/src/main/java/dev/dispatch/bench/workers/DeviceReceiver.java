@@ -1,8 +1,11 @@
 package dev.dispatch.bench.workers;
 
+import dev.dispatch.bench.cluster.Cluster;
 import dev.dispatch.bench.cluster.Wait;
+import dev.dispatch.bench.workers.Workload.Pace;
 import dev.dispatch.worker.MailboxFullException;
 import dev.dispatch.worker.Receiver;
+import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
@@ -19,6 +22,16 @@ record DeviceReceiver(Application application) implements Receiver<Device, Devic
     @Override
     public Device receive(Device device, Check check, Turn turn) {
         return application.receive(device, Device.instant(check.sentMicros()));
+    }
+
+    @Override
+    public Device turn(Device device, Turn turn) {
+        return application.turn(device, turn.dueAt());
+    }
+
+    @Override
+    public Schedule schedule(Device device) {
+        return application.workload().pace() == Pace.EVERY ? Schedule.every(Cluster.TURN_INTERVAL) : Schedule.never();
     }
 
     /** Sends one message, and backs off while the mailbox is full. */

@@ -1,6 +1,7 @@
 package dev.dispatch.bench.workers;
 
 import com.hazelcast.core.Hazelcast;
+import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.bench.cluster.Cluster;
 import dev.dispatch.bench.peer.PeerOptions;
 import dev.dispatch.bench.workers.Workload.Calls;
@@ -13,6 +14,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
@@ -31,6 +33,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** A Spring Boot application with Dispatch. Except for messages and transactions, it calls only what the first release has, so it runs with any build. */
 final class DispatchSystem implements WorkerSystem {
 
+    private static final String KIND = "devices";
+    private static final String SECOND_KIND = "jobs";
+
     /** A gauge that fails is NaN, which must not pass for a fast scrape. */
     private static final Pattern COUNTED_WORKERS = Pattern.compile("dispatch_workers_alive\\{.*} \\d");
 
@@ -41,36 +46,59 @@ final class DispatchSystem implements WorkerSystem {
             "org\\.springframework\\.boot\\.(actuate|autoconfigure|health|micrometer)\\..*|.*\\.WorkersHealthConfiguration");
 
     private final Workload workload;
+    private final ConfigurableApplicationContext spring;
     private final Workers<Device> devices;
     private final @Nullable TransactionTemplate transactions;
     private final @Nullable PrometheusMeterRegistry meters;
 
     /**
-     * Starts an instance. Its kind is named {@code devices}.
+     * Starts an instance.
      *
      * @param serverPort of the {@link SlowServer}, if turns call it
      */
     static WorkerSystem of(
             Application application, PeerOptions options, @Nullable Integer serverPort, @Nullable DataSource database) {
         Workload workload = application.workload();
-        if (workload.hasMessages()) {
-            return new DispatchSystem(
-                    DeviceReceiver.class, new DeviceReceiver(application), workload, options, database);
-        }
-        return serverPort == null
-                ? new DispatchSystem(DeviceWorker.class, new DeviceWorker(application), workload, options, database)
-                : new DispatchSystem(CallingWorker.class, new CallingWorker(serverPort), workload, options, database);
+        ConfigurableApplicationContext spring = run(options, database, workload.calls() == Calls.SCRAPE, context -> {
+            if (workload.hasMessages()) {
+                context.registerBean(KIND, DeviceReceiver.class, () -> new DeviceReceiver(application));
+            } else if (serverPort == null) {
+                context.registerBean(KIND, DeviceWorker.class, () -> new DeviceWorker(application));
+            } else {
+                context.registerBean(KIND, CallingWorker.class, () -> new CallingWorker(serverPort));
+            }
+            application
+                    .secondKind()
+                    .ifPresent(second ->
+                            context.registerBean(SECOND_KIND, DeviceWorker.class, () -> new DeviceWorker(second)));
+        });
+        TransactionTemplate transactions =
+                database == null ? null : new TransactionTemplate(new DataSourceTransactionManager(database));
+        return new DispatchSystem(spring, KIND, workload, transactions);
     }
 
-    private <W extends Worker<Device>> DispatchSystem(
-            Class<W> type, W worker, Workload workload, PeerOptions options, @Nullable DataSource database) {
+    @SuppressWarnings("unchecked") // each kind has this state
+    private DispatchSystem(
+            ConfigurableApplicationContext spring,
+            String kind,
+            Workload workload,
+            @Nullable TransactionTemplate transactions) {
         this.workload = workload;
-        transactions = database == null ? null : new TransactionTemplate(new DataSourceTransactionManager(database));
-        boolean hasActuator = workload.calls() == Calls.SCRAPE;
-        ConfigurableApplicationContext application = new SpringApplicationBuilder(AutoConfigured.class)
+        this.spring = spring;
+        this.devices = spring.getBean(kind + "Workers", Workers.class);
+        this.transactions = transactions;
+        this.meters = workload.calls() == Calls.SCRAPE ? spring.getBean(PrometheusMeterRegistry.class) : null;
+    }
+
+    private static ConfigurableApplicationContext run(
+            PeerOptions options,
+            @Nullable DataSource database,
+            boolean hasActuator,
+            Consumer<GenericApplicationContext> kinds) {
+        return new SpringApplicationBuilder(AutoConfigured.class)
                 .web(WebApplicationType.NONE)
                 .initializers((GenericApplicationContext context) -> {
-                    context.registerBean("devices", type, () -> worker);
+                    kinds.accept(context);
                     if (database != null) {
                         context.registerBean(DataSource.class, () -> database);
                     }
@@ -85,8 +113,6 @@ final class DispatchSystem implements WorkerSystem {
                         "dispatch.cluster.members=" + options.hosts(),
                         "dispatch.store.type=" + (database == null ? "none" : "application"))
                 .run();
-        devices = workers(application);
-        meters = hasActuator ? application.getBean(PrometheusMeterRegistry.class) : null;
     }
 
     @EnableAutoConfiguration
@@ -100,17 +126,24 @@ final class DispatchSystem implements WorkerSystem {
                 .collect(Collectors.joining(","));
     }
 
-    @SuppressWarnings("unchecked") // the only kind has this state
-    private static Workers<Device> workers(ConfigurableApplicationContext application) {
-        return application.getBean(Workers.class);
+    @Override
+    public WorkerSystem secondKind() {
+        return new DispatchSystem(spring, SECOND_KIND, workload.secondKind().orElseThrow(), transactions);
     }
 
     /** Also waits for migrations and backups, which the API of Dispatch does not show. */
     @Override
     public boolean isReady() {
         return Hazelcast.getAllHazelcastInstances().stream()
-                .anyMatch(member -> member.getCluster().getMembers().size() == workload.instances()
+                .anyMatch(member -> countDataMembers(member) == workload.instances()
                         && member.getPartitionService().isClusterSafe());
+    }
+
+    /** The cluster is also safe while a new instance is a lite member, before any worker has moved. */
+    private static long countDataMembers(HazelcastInstance member) {
+        return member.getCluster().getMembers().stream()
+                .filter(each -> !each.isLiteMember())
+                .count();
     }
 
     @Override

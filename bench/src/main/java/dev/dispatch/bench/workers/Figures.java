@@ -13,8 +13,9 @@ import org.HdrHistogram.Recorder;
  * @param lateness of each turn
  * @param calls the duration of each successful call
  * @param nanos for how long they have measured, summed over the instances
+ * @param newWorkers the lateness of each turn of the {@linkplain Workload#secondKind second kind}
  */
-public record Figures(Histogram lateness, Histogram calls, long failedCalls, long nanos) {
+public record Figures(Histogram lateness, Histogram calls, long failedCalls, long nanos, Histogram newWorkers) {
 
     private static final int DIGITS = 3;
 
@@ -28,7 +29,16 @@ public record Figures(Histogram lateness, Histogram calls, long failedCalls, lon
                 sum(lateness, other.lateness),
                 sum(calls, other.calls),
                 failedCalls + other.failedCalls,
-                nanos + other.nanos);
+                nanos + other.nanos,
+                sum(newWorkers, other.newWorkers));
+    }
+
+    static Figures of(Histogram lateness, Histogram calls, long failedCalls, long nanos) {
+        return new Figures(lateness, calls, failedCalls, nanos, new Histogram(DIGITS));
+    }
+
+    Figures withSecondKind(Figures second) {
+        return new Figures(lateness, calls, failedCalls + second.failedCalls, nanos, second.lateness);
     }
 
     private static Histogram sum(Histogram one, Histogram other) {
@@ -39,11 +49,14 @@ public record Figures(Histogram lateness, Histogram calls, long failedCalls, lon
     }
 
     String encode() {
-        ByteBuffer bytes = ByteBuffer.allocate(
-                2 * Long.BYTES + lateness.getNeededByteBufferCapacity() + calls.getNeededByteBufferCapacity());
+        ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES
+                + lateness.getNeededByteBufferCapacity()
+                + calls.getNeededByteBufferCapacity()
+                + newWorkers.getNeededByteBufferCapacity());
         bytes.putLong(failedCalls).putLong(nanos);
         lateness.encodeIntoByteBuffer(bytes);
         calls.encodeIntoByteBuffer(bytes);
+        newWorkers.encodeIntoByteBuffer(bytes);
         return Base64.getEncoder().encodeToString(Arrays.copyOf(bytes.array(), bytes.position()));
     }
 
@@ -52,6 +65,7 @@ public record Figures(Histogram lateness, Histogram calls, long failedCalls, lon
         long failedCalls = bytes.getLong();
         long nanos = bytes.getLong();
         Histogram lateness = Histogram.decodeFromByteBuffer(bytes, 0);
-        return new Figures(lateness, Histogram.decodeFromByteBuffer(bytes, 0), failedCalls, nanos);
+        Histogram calls = Histogram.decodeFromByteBuffer(bytes, 0);
+        return new Figures(lateness, calls, failedCalls, nanos, Histogram.decodeFromByteBuffer(bytes, 0));
     }
 }

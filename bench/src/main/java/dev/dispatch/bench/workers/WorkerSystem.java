@@ -14,6 +14,11 @@ interface WorkerSystem {
     /** Has SIGTERM stop this instance gracefully, and then run an action. Only for systems that are measured with stops. */
     default void stopOnExit(Runnable afterwards) {}
 
+    /** The same instance, with the workers of the {@linkplain Workload#secondKind second kind}. */
+    default WorkerSystem secondKind() {
+        throw new UnsupportedOperationException("This system is not measured with two kinds");
+    }
+
     void enlist(String name, Device device);
 
     default void enlist(Map<String, Device> devices) {

@@ -2,6 +2,7 @@ package dev.dispatch.bench.workers;
 
 import dev.dispatch.bench.cluster.Cluster;
 import java.util.Locale;
+import java.util.Optional;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -11,9 +12,17 @@ import tools.jackson.databind.json.JsonMapper;
  * @param rate calls a second at all instances together, or {@link #FULL_LOAD}
  * @param roundTripMillis added between any two instances, and between an instance and the database; 0 for loopback
  * @param waitMillis for which each turn blocks its thread, like a call of another service
+ * @param newWorkers how many one-time workers of a second kind callers enlist each second; see {@link #secondKind}
  */
 public record Workload(
-        int workers, Pace pace, Calls calls, int rate, int instances, int roundTripMillis, int waitMillis) {
+        int workers,
+        Pace pace,
+        Calls calls,
+        int rate,
+        int instances,
+        int roundTripMillis,
+        int waitMillis,
+        int newWorkers) {
 
     /** Each caller makes one call after the other. */
     public static final int FULL_LOAD = 0;
@@ -56,7 +65,7 @@ public record Workload(
     }
 
     public Workload(int workers, Pace pace, Calls calls) {
-        this(workers, pace, calls, FULL_LOAD, Cluster.NODES, 0, 0);
+        this(workers, pace, calls, FULL_LOAD, Cluster.NODES, 0, 0, 0);
     }
 
     /** The threads that call, at all instances together. */
@@ -107,31 +116,42 @@ public record Workload(
     }
 
     public Workload withWorkers(int count) {
-        return new Workload(count, pace, calls, rate, instances, roundTripMillis, waitMillis);
+        return new Workload(count, pace, calls, rate, instances, roundTripMillis, waitMillis, newWorkers);
     }
 
     /** The same with another rate, if it has callers. */
     public Workload withRate(int perSecond) {
         return calls == Calls.NONE
                 ? this
-                : new Workload(workers, pace, calls, perSecond, instances, roundTripMillis, waitMillis);
+                : new Workload(workers, pace, calls, perSecond, instances, roundTripMillis, waitMillis, newWorkers);
     }
 
     public Workload withInstances(int count) {
-        return new Workload(workers, pace, calls, rate, count, roundTripMillis, waitMillis);
+        return new Workload(workers, pace, calls, rate, count, roundTripMillis, waitMillis, newWorkers);
     }
 
     public Workload withRoundTrip(int millis) {
-        return new Workload(workers, pace, calls, rate, instances, millis, waitMillis);
+        return new Workload(workers, pace, calls, rate, instances, millis, waitMillis, newWorkers);
     }
 
     public Workload withWait(int millis) {
-        return new Workload(workers, pace, calls, rate, instances, roundTripMillis, millis);
+        return new Workload(workers, pace, calls, rate, instances, roundTripMillis, millis, newWorkers);
+    }
+
+    public Workload withNewWorkers(int perSecond) {
+        return new Workload(workers, pace, calls, rate, instances, roundTripMillis, waitMillis, perSecond);
+    }
+
+    /** The work of a second kind at the same instances, which is measured apart. */
+    Optional<Workload> secondKind() {
+        Workload oneTime = new Workload(0, Pace.ONCE, Calls.ENLIST_ON_COMMIT).withRate(newWorkers);
+        return newWorkers == 0 ? Optional.empty() : Optional.of(oneTime.withInstances(instances));
     }
 
     @Override
     public String toString() {
         return (workers == 0 ? "" : String.format(Locale.ROOT, "%,d, ", workers))
+                + (hasMessages() && pace != Pace.ASLEEP ? pace.title + ", " : "")
                 + (hasMessages() ? calls.name().toLowerCase(Locale.ROOT) : pace.title)
                 + (calls == Calls.NONE ? "" : ", " + (hasRate() ? rate + " calls/s" : callers() + " callers"))
                 + (waitMillis == 0 ? "" : ", turns wait " + waitMillis + " ms")
