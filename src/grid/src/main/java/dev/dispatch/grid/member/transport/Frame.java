@@ -1,5 +1,6 @@
 package dev.dispatch.grid.member.transport;
 
+import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.internal.nio.IOUtil;
 import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.internal.util.UUIDSerializationUtil;
@@ -64,6 +65,16 @@ sealed interface Frame {
             return new Response(id, Status.REFUSED, 0, null);
         }
 
+        static Response confirmation(long id) {
+            return new Response(id, Status.CONFIRMED, 0, null);
+        }
+
+        /** The owner has made the change, but a backup lacks it. The caller gets the same exception as after a timeout. */
+        static Response missedReplay(long id) {
+            return new Response(
+                    id, Status.FAILED, 0, new IndeterminateOperationStateException("A backup has missed the change"));
+        }
+
         @Override
         public void write(ObjectDataOutput out) throws IOException {
             out.writeByte(TYPE);
@@ -89,7 +100,7 @@ sealed interface Frame {
     enum Status {
         /** The owner has run the processor. */
         ANSWERED,
-        /** The processor has thrown an exception. */
+        /** The processor has thrown an exception, or a backup has not replayed it. */
         FAILED,
         /** The processor has not run, because the member does not own the entry, or the entry is migrating. */
         REFUSED,

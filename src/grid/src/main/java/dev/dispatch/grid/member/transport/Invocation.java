@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,11 @@ final class Invocation {
     /** Only frees the memory of a request that was lost with its connection. Callers retry much sooner. */
     private static final long ANSWER_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    // The pause before a retry grows by one step with each refusal. All retries together take about 10 s
+    private static final long RETRY_STEP_MILLIS = 10;
+    private static final long MAX_RETRY_PAUSE_MILLIS = 100;
+    private static final int MAX_REFUSALS = 100;
+
     final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
 
     private final Node node;
@@ -35,18 +41,25 @@ final class Invocation {
     private final EntryProcessor<Integer, @Nullable Object, ?> processor;
     private final Member owner;
     private final UUID caller;
+    private final int refusals;
     private volatile long deadline = System.nanoTime() + ANSWER_TIMEOUT_NANOS;
 
     // Only the thread of the entry's partition uses these. A confirmation can overtake the answer
     private Frame.@Nullable Response answer;
     private int confirmations;
 
-    Invocation(Node node, EntryId entry, EntryProcessor<Integer, @Nullable Object, ?> processor, Member owner) {
+    Invocation(
+            Node node,
+            EntryId entry,
+            EntryProcessor<Integer, @Nullable Object, ?> processor,
+            Member owner,
+            int refusals) {
         this.node = node;
         this.entry = entry;
         this.processor = processor;
         this.owner = owner;
         this.caller = node.getThisUuid();
+        this.refusals = refusals;
     }
 
     /** Notes a response, and returns whether it was the last one. */
@@ -67,7 +80,7 @@ final class Invocation {
             Object value = node.getSerializationService().toObject(last.value());
             switch (last.status()) {
                 case FAILED -> result.completeExceptionally((Throwable) value);
-                case REFUSED -> retryByHazelcast();
+                case REFUSED -> retryAfterRefusal();
                 default -> result.complete(value);
             }
         } catch (RuntimeException e) {
@@ -82,7 +95,7 @@ final class Invocation {
             return new HazelcastInstanceNotActiveException();
         }
         if (!caller.equals(node.getThisUuid())) {
-            return new LocalMemberResetException("This member has left its cluster");
+            return memberReset();
         }
         if (node.getClusterService().getMember(owner.getUuid()) == null) {
             return new IndeterminateOperationStateException("The owner has left", new MemberLeftException(owner));
@@ -95,23 +108,47 @@ final class Invocation {
     /** A query changes nothing, so it is retried instead. */
     void fail(RuntimeException failure) {
         if (processor instanceof ReadOnly && failure instanceof IndeterminateOperationStateException) {
-            retryByHazelcast();
+            completeBy(submitByHazelcast(node, entry, processor));
         } else {
             result.completeExceptionally(failure);
         }
     }
 
-    private void retryByHazelcast() {
-        var unused = submitByHazelcast(node, entry, processor)
-                .whenCompleteAsync(
-                        (value, failure) -> {
-                            if (failure == null) {
-                                result.complete(value);
-                            } else {
-                                result.completeExceptionally(failure);
-                            }
-                        },
-                        Runnable::run);
+    /**
+     * Hazelcast's own operation would retry too. But a backup that has not yet learned of the migration drops that
+     * operation in silence, and the caller then waits for its timeout.
+     */
+    private void retryAfterRefusal() {
+        if (refusals < MAX_REFUSALS) {
+            long pause = Math.min(MAX_RETRY_PAUSE_MILLIS, RETRY_STEP_MILLIS * (refusals + 1));
+            Executor timer = CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, Runnable::run);
+            completeBy(CompletableFuture.supplyAsync(this::resubmit, timer)
+                    .thenComposeAsync(attempt -> attempt, Runnable::run));
+        } else {
+            completeBy(submitByHazelcast(node, entry, processor));
+        }
+    }
+
+    private CompletionStage<?> resubmit() {
+        return caller.equals(node.getThisUuid())
+                ? Transport.of(node).submit(entry, processor, refusals + 1)
+                : CompletableFuture.failedStage(memberReset());
+    }
+
+    private static LocalMemberResetException memberReset() {
+        return new LocalMemberResetException("This member has left its cluster");
+    }
+
+    private void completeBy(CompletionStage<?> retry) {
+        var unused = retry.whenCompleteAsync(
+                (value, failure) -> {
+                    if (failure == null) {
+                        result.complete(value);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                },
+                Runnable::run);
     }
 
     /** Hazelcast's own operation waits for an owner, and follows a migration. */

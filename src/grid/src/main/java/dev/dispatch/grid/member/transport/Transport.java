@@ -29,8 +29,10 @@ import org.slf4j.LoggerFactory;
  * <li>Each backup replays that processor, and confirms it to the caller.
  * </ol>
  *
- * <p>While an entry migrates or has no reachable owner, Hazelcast's own operation takes over. A map must keep its values as objects, and have no
- * asynchronous backups, listeners, locks or expiry. Thread-safe.
+ * <p>While an entry migrates, its owner refuses processors, and the caller retries. If that takes long, or if the entry
+ * has no reachable owner, Hazelcast's own operation takes over.
+ *
+ * <p>A map must keep its values as objects, and have no asynchronous backups, listeners, locks or expiry. Thread-safe.
  */
 public final class Transport {
     private static final String KEY = "dispatch.transport";
@@ -85,12 +87,16 @@ public final class Transport {
      */
     @SuppressWarnings("unchecked") // the result is that of the processor
     public <R extends @Nullable Object> CompletionStage<R> submit(EntryId entry, EntryProcessor<Integer, ?, R> typed) {
-        var processor = (EntryProcessor<Integer, @Nullable Object, R>) typed;
+        return (CompletionStage<R>) submit(entry, (EntryProcessor<Integer, @Nullable Object, R>) typed, 0);
+    }
+
+    /** {@code refusals} counts the earlier attempts. */
+    CompletionStage<?> submit(EntryId entry, EntryProcessor<Integer, @Nullable Object, ?> processor, int refusals) {
         Member owner = reachableOwner(entry);
         if (owner == null) {
-            return (CompletionStage<R>) Invocation.submitByHazelcast(node, entry, processor);
+            return Invocation.submitByHazelcast(node, entry, processor);
         }
-        Invocation invocation = new Invocation(node, entry, processor, owner);
+        Invocation invocation = new Invocation(node, entry, processor, owner, refusals);
         Lane lane = lane(entry.partition());
         if (owner.localMember()) {
             lane.submitLocal(invocations.add(invocation), entry, processor);
@@ -99,7 +105,7 @@ public final class Transport {
             lane.submitRemote(
                     owner, entry.partition(), new Frame.Request(invocations.add(invocation), entry, data), data);
         }
-        return (CompletionStage<R>) invocation.result;
+        return invocation.result;
     }
 
     /**

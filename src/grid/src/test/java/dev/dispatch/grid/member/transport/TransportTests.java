@@ -134,6 +134,37 @@ class TransportTests {
     }
 
     @Test
+    void backupThatDropsAReplayTellsTheCaller() {
+        for (HazelcastInstance backup : List.of(caller, other)) {
+            int key = keyOf(backup.equals(caller) ? other : caller);
+            var partitions = HazelcastInternals.node(backup).partitionService.getPartitionStateManager();
+            await().until(() -> partitions.trySetMigratingFlag(entry(key).partition()));
+
+            assertMissedByBackup(append(key, "dropped"));
+
+            partitions.clearMigratingFlag(entry(key).partition());
+            assertThat(append(key, "next").join()).isEqualTo("dropped next");
+        }
+    }
+
+    /** After a migration, the new owner can begin before the backup has learned of that migration. */
+    @Test
+    void backupAlsoTellsACallerThatHasWaitedForAMigration() {
+        int key = keyOf(other);
+        int partition = entry(key).partition();
+        var atOwner = HazelcastInternals.node(other).partitionService.getPartitionStateManager();
+        var atBackup = HazelcastInternals.node(caller).partitionService.getPartitionStateManager();
+        await().until(() -> atOwner.trySetMigratingFlag(partition));
+        await().until(() -> atBackup.trySetMigratingFlag(partition));
+        CompletableFuture<String> call = append(key, "dropped");
+        await().during(Duration.ofMillis(300)).until(() -> !call.isDone());
+
+        atOwner.clearMigratingFlag(partition);
+
+        assertMissedByBackup(call);
+    }
+
+    @Test
     void callFailsIfItsBackupDoesNotConfirmOrItsOwnerLeaves() {
         int own = keyOf(caller);
         int remote = keyOf(other);
@@ -158,6 +189,7 @@ class TransportTests {
                 .toList());
 
         assertThatThrownBy(calls.get(1)::join).hasCauseInstanceOf(IllegalArgumentException.class);
+        assertMissedByBackup(calls.get(2));
         assertThat(calls.get(3).join()).isEqualTo("first missed last");
         await().until(caller.getPartitionService()::isClusterSafe);
         other.getLifecycleService().terminate();
@@ -188,6 +220,13 @@ class TransportTests {
             assertThatThrownBy(call.toCompletableFuture()::join)
                     .hasCauseInstanceOf(HazelcastInstanceNotActiveException.class);
         }
+    }
+
+    private static void assertMissedByBackup(CompletableFuture<String> call) {
+        assertThatThrownBy(call::join)
+                .cause()
+                .isInstanceOf(IndeterminateOperationStateException.class)
+                .hasMessage("A backup has missed the change");
     }
 
     private void appendWords(Map<String, CompletableFuture<String>> calls, int count) {
