@@ -20,14 +20,15 @@ import org.springframework.scheduling.support.TaskUtils;
  * suspects a member, but not when a delayed member list removes the last older member that is not suspected. The member would then
  * wait forever for its lost master, so this class repeats each suspicion.
  *
- * <p>With a member list, no instance acts until its side has a new view. So this class then shortens three more waits:
+ * <p>With a member list, no instance acts until its side has a new view. So this class then shortens two more waits:
  *
  * <ul>
  *   <li>Hazelcast looks for silent members only once a second.
  *   <li>A new master asks all members that it did not suspect yet, and waits 5 s for each one that is lost, too.
- *   <li>A failed migration pauses all migrations for 3 to 6 s, and with them the promotion of backups. A migration fails whenever two members
- *       are lost one after the other.
  * </ul>
+ *
+ * <p>A failed migration pauses all migrations for 3 to 6 s, and with them the promotion of backups. A migration fails
+ * when one of its members is lost, such as during a join. In an application, this class ends that pause.
  */
 final class FastFailover {
 
@@ -42,6 +43,7 @@ final class FastFailover {
     private final Node node;
     private final Duration timeout;
     private final boolean hasMemberList;
+    private final boolean isApplication;
 
     // Hazelcast's scheduler would wake several threads for each check
     private final Loop loop =
@@ -53,6 +55,7 @@ final class FastFailover {
         this.node = node;
         this.timeout = Duration.ofMillis(node.getProperties().getMillis(ClusterProperty.MAX_NO_HEARTBEAT_SECONDS));
         this.hasMemberList = MemberReset.isEnabled(node.getConfig());
+        this.isApplication = MemberConfig.isApplication(node.getConfig());
     }
 
     /** Checks until the member has shut down. */
@@ -76,12 +79,14 @@ final class FastFailover {
         if (!wasJustFrozen()) { // in this order, as the process can freeze at any line
             silent.forEach(member -> cluster.suspectMember(member, "it is silent", hasMemberList));
         }
-        if (hasMemberList && cluster.isMaster()) {
+        if (isApplication && cluster.isMaster()) {
             // A master keeps a suspect only while it claims the mastership
             List<Member> suspects =
                     cluster.getMembers().stream().filter(this::isSuspected).toList();
-            suspects.forEach(
-                    member -> node.getNodeEngine().getOperationService().onEndpointLeft(member.getAddress()));
+            if (hasMemberList) {
+                suspects.forEach(
+                        member -> node.getNodeEngine().getOperationService().onEndpointLeft(member.getAddress()));
+            }
             if (suspects.isEmpty() && hasLostOwners()) {
                 node.partitionService.resumeMigration();
             }

@@ -73,8 +73,7 @@ final class MemberNodeContext extends DefaultNodeContext {
             @Override
             public void beforeJoin() {
                 super.beforeJoin();
-                if (MemberReset.isEnabled(node.getConfig())
-                        || node.getLocalMember().getAttribute(MemberConfig.KINDS) != null) { // not in centers
+                if (MemberConfig.isApplication(node.getConfig())) {
                     node.partitionService.setMigrationInterceptor(new PartitionTablePublisher(node));
                 }
                 new FastFailover(node).start();

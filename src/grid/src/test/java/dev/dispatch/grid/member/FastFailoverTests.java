@@ -73,8 +73,18 @@ class FastFailoverTests {
 
     @Test
     void backupsArePromotedWhileMigrationsPause() {
-        HazelcastInstance master = start(config());
-        HazelcastInstance other = start(config());
+        assertPromotesDuringPause(start(config()), start(config()));
+    }
+
+    @Test
+    void backupsOfAnApplicationWithoutAStoreArePromotedWhileMigrationsPause() {
+        Config application = members.config(Map.of());
+        application.getMemberAttributeConfig().setAttribute(MemberConfig.KINDS, "devices");
+
+        assertPromotesDuringPause(members.start(application), members.start());
+    }
+
+    private static void assertPromotesDuringPause(HazelcastInstance master, HazelcastInstance other) {
         Set<Partition> partitions = master.getPartitionService().getPartitions();
         LoopbackMembers.awaitPartitionTable(List.of(master, other));
         Accessors.getPartitionService(master).pauseMigration();
