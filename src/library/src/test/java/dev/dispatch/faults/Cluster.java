@@ -20,11 +20,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Instances, their database and their clients, on a network of their own. Confined to one thread. */
 class Cluster implements AutoCloseable {
     /** The longest wait. To see a failure sooner, set the system property {@code patience} to fewer seconds. */
     static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("patience", 180));
+
+    /** If the system property {@code mixed} names another checkout, one instance runs its version of Dispatch. */
+    private static final @Nullable String OTHER_VERSION = System.getProperty("mixed");
 
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration DUMP = Duration.ofSeconds(2);
@@ -43,6 +47,7 @@ class Cluster implements AutoCloseable {
     private final Path folder;
     private Host databaseHost = network.add();
     private DatabaseServer database;
+    private @Nullable Instance ofOtherVersion;
 
     /**
      * Starts no instance yet.
@@ -98,6 +103,11 @@ class Cluster implements AutoCloseable {
 
     /** Starts an instance, and does not wait. */
     Instance start(Host host, String... settings) throws IOException {
+        if (OTHER_VERSION != null && !instances.contains(ofOtherVersion)) {
+            ofOtherVersion = start(InstanceCommand.ofCheckout(Path.of(OTHER_VERSION)), host, settings);
+            note(ofOtherVersion + " runs the Dispatch of " + OTHER_VERSION);
+            return ofOtherVersion;
+        }
         return start(java, host, settings);
     }
 

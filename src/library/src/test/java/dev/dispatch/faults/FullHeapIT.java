@@ -75,6 +75,38 @@ class FullHeapIT {
         }
     }
 
+    /** The log of the harness gets the longest delay of a turn in each step. */
+    @Test
+    void fullHeapsWithManyKindsSurviveAJoinAndADrain() throws IOException {
+        try (AccountCluster cluster = new AccountCluster(Database.POSTGRESQL, InstanceCommand.shelves(256), logs)) {
+            cluster.start(3, AccountCluster.PATIENT);
+            cluster.awaitMembers();
+            Instance first = cluster.first();
+            first.ask("enlist-clocks");
+            assertThatThrownBy(() -> first.ask("fill")).hasMessageContaining("InsufficientMemoryException");
+            String workers = first.ask("count");
+            noteLatestTurns(cluster, "filling the heaps with " + workers + " workers");
+
+            Instance joined = cluster.startAndAwait(cluster.network().add(), AccountCluster.PATIENT);
+            cluster.awaitMembers();
+            noteLatestTurns(cluster, "the join");
+            first.ask("drain");
+            cluster.await("the drain had ended", () -> joined.members().size() == 3);
+            cluster.awaitSafe();
+            noteLatestTurns(cluster, "the drain");
+
+            assertThat(joined.ask("count")).isEqualTo(workers);
+            assertThat(cluster.instances()).noneMatch(Instance::hasEnded);
+        }
+    }
+
+    private static void noteLatestTurns(Cluster cluster, String step) throws IOException {
+        List<String> millis = cluster.instances().stream()
+                .map(instance -> instance.ask("latest-turn"))
+                .toList();
+        cluster.note("Latest turns in ms during %s: %s".formatted(step, millis));
+    }
+
     @Test
     void deadLettersWaitInTheStoreUntilTheyAreListedOrRetried() throws IOException {
         try (AccountCluster cluster = new AccountCluster(logs)) {

@@ -5,6 +5,8 @@ import static java.util.stream.Collectors.joining;
 
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.grid.cluster.Instances;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -12,6 +14,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -97,7 +100,14 @@ final class HarnessPipe {
                         .map(each -> each.getAddress().getHost())
                         .collect(joining(" "));
             case "safe" -> member().getPartitionService().isClusterSafe();
+            case "drain" -> drain(EngineInternals.instances(context));
             default -> calls.answer(context, call, arguments);
         };
+    }
+
+    private static boolean drain(Instances instances) {
+        UUID self = instances.self().id();
+        instances.control().setDrained(instances.find(self).orElseThrow(), true);
+        return true;
     }
 }

@@ -32,6 +32,14 @@ final class InstanceCommand {
         return jvm(Stream.concat(jars(), ownClasses()), MAIN);
     }
 
+    /** Starts the application with the Dispatch of another checkout, which must be built. */
+    static List<String> ofCheckout(Path root) {
+        Stream<String> dispatch = Stream.of("library", "grid")
+                .map(module -> root.resolve("src/" + module + "/target/classes").toString());
+        Stream<String> tests = ownClasses().filter(entry -> name(entry).contains("test"));
+        return jvm(Stream.of(jars(), dispatch, tests).flatMap(entries -> entries), MAIN);
+    }
+
     /** Starts an {@link AccountApplication}, which ends when its heap is full. */
     static List<String> accounts(int heapMegabytes) {
         Stream<String> further =
@@ -41,6 +49,15 @@ final class InstanceCommand {
                 "-Xmx" + heapMegabytes + "m",
                 "-XX:+ExitOnOutOfMemoryError",
                 AccountApplication.class.getName());
+    }
+
+    /** Starts a {@link ShelfApplication}, which ends when its heap is full. */
+    static List<String> shelves(int heapMegabytes) {
+        return jvm(
+                Stream.concat(jars(), ownClasses()),
+                "-Xmx" + heapMegabytes + "m",
+                "-XX:+ExitOnOutOfMemoryError",
+                ShelfApplication.class.getName());
     }
 
     /** Archives the classes that an instance loads (class data sharing). That needs a training run, so it pays only for many starts. */

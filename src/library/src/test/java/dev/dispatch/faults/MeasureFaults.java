@@ -28,6 +28,7 @@ public final class MeasureFaults {
             - after engine start: the same, without the start of the first JVM and its beans.
             - silence of turns: the longest time between two turns of a worker.
             - silence of calls: the longest time in which no instance acknowledged a call. Each instance gets five calls a second.
+            - moved: from a kill, stop or drain until the remaining instances have all workers and their backups.
             - whole: from the healing, or the start of the new processes, until all instances are ready, healthy members of one cluster.
             """;
 

@@ -2,6 +2,7 @@ package dev.dispatch.faults;
 
 import static dev.dispatch.faults.Row.Time.AFTER_ENGINE_START;
 import static dev.dispatch.faults.Row.Time.GOES_ON;
+import static dev.dispatch.faults.Row.Time.MOVED;
 import static dev.dispatch.faults.Row.Time.WHOLE;
 import static dev.dispatch.faults.Run.AFTER_KILL;
 import static dev.dispatch.faults.Run.AFTER_SILENCE;
@@ -27,11 +28,58 @@ record ProcessFaults(Run run, Cluster cluster, Row row) {
     }
 
     private void killAndRestart(List<Instance> victims, int limit) throws IOException {
-        long fault = kill(victims);
-        run.wentOnAfter(run.awaitGoingOn(fault, List.of(cluster.instances())) - fault, limit);
+        killAndRecover(victims, limit);
         long restart = currentTimeMillis();
         cluster.start(hosts(victims));
         row.add(WHOLE, cluster.awaitWhole() - restart);
+    }
+
+    private void killAndRecover(List<Instance> victims, int limit) throws IOException {
+        long fault = kill(victims);
+        awaitMoved(fault, cluster.instances());
+        run.wentOnAfter(run.awaitGoingOn(fault, List.of(cluster.instances())) - fault, limit);
+    }
+
+    private void awaitMoved(long fault, List<Instance> remaining) {
+        Instance witness = remaining.get(0);
+        cluster.await(
+                "the workers and their backups had moved",
+                () -> witness.members().size() == remaining.size() && witness.answers("safe", "true"));
+        row.add(MOVED, currentTimeMillis() - fault, RECOVERY);
+    }
+
+    void killDuringJoin() throws IOException {
+        killAndRecover(List.of(joinAndChooseVictim()), AFTER_KILL);
+    }
+
+    void stopDuringJoin() throws IOException {
+        Instance victim = joinAndChooseVictim();
+        long fault = currentTimeMillis();
+        cluster.stop(List.of(victim));
+        awaitMoved(fault, cluster.instances());
+    }
+
+    void drainDuringJoin() throws IOException {
+        Instance victim = joinAndChooseVictim();
+        long fault = cluster.note("Draining " + victim);
+        victim.ask("drain");
+        awaitMoved(fault, run.without(List.of(victim)));
+        cluster.stop(List.of(victim));
+    }
+
+    /** Starts one more instance, and returns while workers move to it. The victim is the master, or the new instance. */
+    private Instance joinAndChooseVictim() throws IOException {
+        Instance fresh = cluster.start(cluster.network().add());
+        cluster.await(
+                fresh + " took workers",
+                () -> fresh.isReady()
+                        && cluster.instances().get(0).members().size()
+                                == cluster.instances().size());
+        Instance victim = run.victim();
+        if (victim.answers("safe", "true")) {
+            row.remark("in at least one run, the workers had moved before the fault");
+        }
+        return victim;
     }
 
     private long kill(List<Instance> victims) throws IOException {

@@ -30,6 +30,7 @@ final class Row {
         AFTER_ENGINE_START,
         SILENCE_OF_TURNS,
         SILENCE_OF_CALLS,
+        MOVED,
         WHOLE
     }
 

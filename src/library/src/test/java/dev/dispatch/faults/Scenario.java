@@ -41,6 +41,9 @@ enum Scenario {
     KILL_ONLY_NEW_ADDRESS(postgresql(1), run -> run.processes().restartAll(false)),
     KILL_ALL_NEW_ADDRESSES(postgresql(3), run -> run.processes().restartAll(false)),
     ROLLING_DEPLOY(postgresql(3), run -> run.processes().deploy()),
+    KILL_DURING_JOIN(postgresql(3), run -> run.processes().killDuringJoin()),
+    STOP_DURING_JOIN(postgresql(3), run -> run.processes().stopDuringJoin()),
+    DRAIN_DURING_JOIN(postgresql(3), run -> run.processes().drainDuringJoin()),
     DEFAULT_DISCOVERY(
             postgresql(1, Scenario.DEFAULT),
             run -> run.network().refuse(false, "dispatch.cluster.discovery", Scenario.DEFAULT)),
