@@ -5,6 +5,7 @@ import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.instance.impl.NodeState;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
+import com.hazelcast.internal.partition.InternalPartition;
 import com.hazelcast.spi.properties.ClusterProperty;
 import dev.dispatch.grid.time.Loop;
 import dev.dispatch.grid.time.Watchdog;
@@ -27,8 +28,9 @@ import org.springframework.scheduling.support.TaskUtils;
  *   <li>A new master asks all members that it did not suspect yet, and waits 5 s for each one that is lost, too.
  * </ul>
  *
- * <p>A failed migration pauses all migrations for 3 to 6 s, and with them the promotion of backups. A migration fails
- * when one of its members is lost, such as during a join. In an application, this class ends that pause.
+ * <p>A failed migration pauses all migrations for 3 to 6 s, and with them the promotion and repair of backups. A
+ * migration fails when one of its members is lost, such as during a join. In an application, this class ends that
+ * pause if the lost member had replicas.
  */
 final class FastFailover {
 
@@ -87,7 +89,7 @@ final class FastFailover {
                 suspects.forEach(
                         member -> node.getNodeEngine().getOperationService().onEndpointLeft(member.getAddress()));
             }
-            if (suspects.isEmpty() && hasLostOwners()) {
+            if (suspects.isEmpty() && pausesDespiteLostReplicas()) {
                 node.partitionService.resumeMigration();
             }
         }
@@ -116,11 +118,15 @@ final class FastFailover {
                         == null;
     }
 
-    private boolean hasLostOwners() {
+    private boolean pausesDespiteLostReplicas() {
         return !node.partitionService.areMigrationTasksAllowed()
-                && Stream.of(node.partitionService.getInternalPartitions())
-                        .map(partition -> partition.getOwnerReplicaOrNull())
-                        .anyMatch(owner ->
-                                owner == null || node.getClusterService().getMember(owner.uuid()) == null);
+                && Stream.of(node.partitionService.getInternalPartitions()).anyMatch(this::hasLostReplica);
+    }
+
+    private boolean hasLostReplica(InternalPartition partition) {
+        return partition.getOwnerReplicaOrNull() == null
+                || Stream.of(partition.getReplicasCopy())
+                        .anyMatch(replica ->
+                                replica != null && node.getClusterService().getMember(replica.uuid()) == null);
     }
 }
