@@ -76,9 +76,7 @@ record ProcessFaults(Run run, Cluster cluster, Row row) {
                         && cluster.instances().get(0).members().size()
                                 == cluster.instances().size());
         Instance victim = run.victim();
-        if (victim.answers("safe", "true")) {
-            row.remark("in at least one run, the workers had moved before the fault");
-        }
+        row.requireInTime(victim.answers("safe", "false"), "the workers had moved before the fault");
         return victim;
     }
 

@@ -9,6 +9,7 @@ import com.hazelcast.internal.partition.PartitionReplica;
 import com.hazelcast.internal.partition.impl.MigrationInterceptor;
 import dev.dispatch.grid.roster.MembershipView;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -28,14 +29,15 @@ import java.util.stream.Stream;
  */
 public final class MigrationPacer implements MigrationInterceptor {
     private static final Duration MIN_PAUSE = Duration.ofMillis(50);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
-    /** Leaves half of the 30 s in which a stopping instance must move its rosters. */
+    /** Half of the time for which a stopping instance takes turns while its rosters move. */
     private static final Duration PLAN_LIMIT = Duration.ofSeconds(15);
 
     private static final Duration POLL = Duration.ofMillis(10);
 
     private final Node node;
-    private final MigrationInterceptor next;
+    private final MigrationInterceptor publisher;
     private final int backups;
     private final Supplier<MembershipView> membership;
     private final Duration minPause;
@@ -45,12 +47,12 @@ public final class MigrationPacer implements MigrationInterceptor {
     private volatile long pauseEndsAt = System.nanoTime();
 
     // Only Hazelcast's migration thread uses these
-    private long planId;
+    private Instant lastPlannedAt = Instant.MIN;
     private long pacedUntil;
 
     MigrationPacer(Node node, int backups, Supplier<MembershipView> membership, Duration minPause, Duration planLimit) {
         this.node = node;
-        this.next = node.partitionService.getMigrationInterceptor();
+        this.publisher = node.partitionService.getMigrationInterceptor();
         this.backups = backups;
         this.membership = membership;
         this.minPause = minPause;
@@ -67,13 +69,11 @@ public final class MigrationPacer implements MigrationInterceptor {
     /** Blocks the thread that also promotes backups after a crash, so the wait must notice a crash. */
     @Override
     public void onMigrationStart(MigrationParticipant participant, MigrationInfo migration) {
-        if (!isMasterOfCopy(participant, migration)) {
+        if (!copiesRosters(participant, migration)) {
             return;
         }
         notePlan();
-        while (isPaced() && (running.get() > 0 || System.nanoTime() - pauseEndsAt < 0)) {
-            LockSupport.parkNanos(POLL.toNanos());
-        }
+        awaitEndOfPause();
         lastStartedAt = System.nanoTime();
         running.incrementAndGet();
     }
@@ -81,7 +81,7 @@ public final class MigrationPacer implements MigrationInterceptor {
     @Override
     public void onMigrationCommit(MigrationParticipant participant, MigrationInfo migration) {
         noteEnd(participant, migration);
-        next.onMigrationCommit(participant, migration);
+        publisher.onMigrationCommit(participant, migration);
     }
 
     @Override
@@ -89,42 +89,48 @@ public final class MigrationPacer implements MigrationInterceptor {
         noteEnd(participant, migration);
     }
 
-    /** Hazelcast assigns up to seven replicas of each partition. Those beyond the backups hold no rosters. */
-    private boolean isMasterOfCopy(MigrationParticipant participant, MigrationInfo migration) {
+    /** False except at the master. Hazelcast assigns up to seven replicas, but only the owner and the backups hold rosters. */
+    private boolean copiesRosters(MigrationParticipant participant, MigrationInfo migration) {
         return participant == MigrationParticipant.MASTER && migration.getDestinationNewReplicaIndex() <= backups;
     }
 
     private void noteEnd(MigrationParticipant participant, MigrationInfo migration) {
-        if (isMasterOfCopy(participant, migration)) {
+        if (copiesRosters(participant, migration)) {
             long now = System.nanoTime();
             // A slow migration shows a cold or busy instance, which needs more time to catch up
-            pauseEndsAt = now + Math.max(minPause.toNanos(), now - lastStartedAt);
+            pauseEndsAt = now + Math.max(minPause.toNanos(), Math.min(now - lastStartedAt, MAX_PAUSE.toNanos()));
             running.decrementAndGet();
         }
     }
 
     /** A plan begins only after the last migration of the previous plan has ended. */
     private void notePlan() {
-        long id = node.partitionService
+        Instant plannedAt = node.partitionService
                 .getMigrationManager()
                 .getStats()
                 .getLastRepartitionTime()
-                .getTime();
-        if (id != planId) {
-            planId = id;
+                .toInstant();
+        if (!plannedAt.equals(lastPlannedAt)) {
+            lastPlannedAt = plannedAt;
             pacedUntil = System.nanoTime() + planLimit.toNanos();
+            pauseEndsAt = System.nanoTime();
             running.set(0);
         }
     }
 
-    private boolean isPaced() {
-        if (isUrgent() || Thread.currentThread().isInterrupted()) {
-            pacedUntil = System.nanoTime();
+    private void awaitEndOfPause() {
+        while (System.nanoTime() - pacedUntil < 0) {
+            if (isUrgent() || Thread.currentThread().isInterrupted()) {
+                pacedUntil = System.nanoTime();
+            } else if (running.get() == 0 && System.nanoTime() - pauseEndsAt >= 0) {
+                return;
+            } else {
+                LockSupport.parkNanos(POLL.toNanos());
+            }
         }
-        return System.nanoTime() - pacedUntil < 0;
     }
 
-    /** Whether a partition lacks a backup, or has a replica at an instance that is lost or has ended its turns. */
+    /** Whether a partition lacks a backup, or has a replica at an instance that is lost or leaves without a drain. */
     private boolean isUrgent() {
         MembershipView view = membership.get();
         long staying = node.getClusterService().getMembers().stream()

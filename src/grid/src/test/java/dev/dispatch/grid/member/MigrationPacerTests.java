@@ -84,7 +84,7 @@ class MigrationPacerTests {
     }
 
     @Test
-    void memberThatHasEndedItsTurnsLeavesAtFullSpeed() {
+    void memberThatLeavesWithoutADrainEndsThePause() {
         HazelcastInstance second = startSecond();
         HazelcastInstance third = joinUntilPause();
 

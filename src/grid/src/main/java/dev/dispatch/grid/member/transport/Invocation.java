@@ -115,8 +115,8 @@ final class Invocation {
     }
 
     /**
-     * Hazelcast's own operation would retry too. But a backup that has not yet learned of the migration drops that
-     * operation in silence, and the caller then waits for its timeout.
+     * Retries by the transport. Hazelcast's own operation is the last resort, because a backup that has not yet learned
+     * of a migration drops that operation in silence. The caller then waits for its timeout.
      */
     private void retryAfterRefusal() {
         if (refusals < MAX_REFUSALS) {

@@ -86,7 +86,7 @@ public final class Call
     public void setHazelcastInstance(HazelcastInstance member) {
         committer = Committer.of(member);
         clocks = OwnerClocks.of(member);
-        isDeferred = false; // Hazelcast retries the same object if its roster has migrated meanwhile
+        isDeferred = false; // the same object is sent again if its roster has migrated meanwhile
     }
 
     /** A call that waits for a save runs together with the checkpoint of that save. */
