@@ -37,7 +37,7 @@ final class FootprintScenario extends Scenario {
     FootprintScenario() {
         super(
                 "footprint",
-                "One application with Spring MVC, JDBC and PostgreSQL, without Dispatch and with one kind. They start alternately.",
+                "One application with Spring MVC, JDBC and PostgreSQL, without Dispatch, with one kind, and with that kind and a CDS archive. They start alternately.",
                 List.of(
                         new Column("seconds", "started after s", 1),
                         new Column("start", "CPU s to start", 2),
@@ -70,9 +70,11 @@ final class FootprintScenario extends Scenario {
             // An older build could not open the tables of a newer one
             String schema = "build" + processes.size();
             database.execute("CREATE SCHEMA " + schema);
-            processes.put(
-                    build,
-                    process(context, jarsOfDispatch(classPath), database.urlWithUser() + "&currentSchema=" + schema));
+            String url = database.urlWithUser() + "&currentSchema=" + schema;
+            String jars = jarsOfDispatch(classPath);
+            processes.put(build, process(context, jars, url));
+            Path archive = train(context, jars, context.logs().resolve(schema + ".jsa"));
+            processes.put(build + " with CDS", process(context, jars, url, "-XX:SharedArchiveFile=" + archive));
         });
         Map<String, List<Measurements>> runs = new LinkedHashMap<>();
         for (int run = 0; run < context.repeat(); run++) {
@@ -85,6 +87,24 @@ final class FootprintScenario extends Scenario {
         return runs.entrySet().stream()
                 .map(build -> Row.ofRuns(Row.labels("Dispatch", build.getKey()), build.getValue()))
                 .toList();
+    }
+
+    /** Archives the classes of a start by the recipe of the manual, with the URL of a database that does not exist. */
+    private static Path train(BenchContext context, String jarsOfDispatch, Path archive) {
+        ProcessBuilder training = process(
+                context,
+                jarsOfDispatch,
+                "jdbc:postgresql:unused",
+                "-XX:ArchiveClassesAtExit=" + archive,
+                "-Dspring.context.exit=onRefresh");
+        Path log = context.logs().resolve("training.log");
+        try (Node node = Node.start("training", Machine.LOOPBACK, Ports.http(0), training, log)) {
+            node.awaitEnd(LIMIT);
+        }
+        if (!Files.exists(archive)) {
+            throw new BenchException("the training run has written no archive; see " + log);
+        }
+        return archive;
     }
 
     /** Leaves out the other libraries of a center, which Spring Boot would configure. */
@@ -109,10 +129,12 @@ final class FootprintScenario extends Scenario {
         }
     }
 
-    private static ProcessBuilder process(BenchContext context, String jarsOfDispatch, String url) {
+    private static ProcessBuilder process(
+            BenchContext context, String jarsOfDispatch, String url, String... jvmOptions) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(context.centerOptions().options());
+        command.addAll(List.of(jvmOptions));
         String plain = PLAIN.formatted(context.project());
         command.addAll(List.of("-cp", jarsOfDispatch.isEmpty() ? plain : plain + File.pathSeparator + jarsOfDispatch));
         command.addAll(List.of(
