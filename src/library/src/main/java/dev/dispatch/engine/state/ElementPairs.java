@@ -64,6 +64,11 @@ final class ElementPairs {
         return PLACEHOLDER.matcher(id).matches();
     }
 
+    static boolean hasIdZero(JsonNode element) {
+        String id = idOf(element);
+        return "own:0".equals(id) || "wrapped:0".equals(id);
+    }
+
     /** Looks through a wrapper, such as one that names the subtype. */
     static JsonNode fieldsOf(JsonNode element) {
         JsonNode inner = element;

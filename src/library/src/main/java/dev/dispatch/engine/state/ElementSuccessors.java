@@ -3,6 +3,7 @@ package dev.dispatch.engine.state;
 import static dev.dispatch.engine.state.ElementPairs.NONE;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +30,8 @@ import tools.jackson.databind.JsonNode;
  *       amounts do so even more often, and never show a move.
  *   <li>The only change of a set.
  * </ol>
+ *
+ * <p>An element has no successor if its key may have passed to a new element; see {@link #pairByKey}.
  *
  * <p><b>These rules are frozen.</b> A list without a key stays a guess, because different edits give the same JSON. For
  * example, two elements that swap a text look like two elements that swap places and change their other fields. A rule
@@ -61,6 +64,9 @@ final class ElementSuccessors {
     private final boolean isSet;
     private final ElementPairs pairs;
 
+    /** The former elements whose partner may be another element. They stay paired, so that no weaker sign applies. */
+    private final BitSet disputed = new BitSet();
+
     /** The ids of the next elements without a partner, with null for those that have none. */
     private final Set<@Nullable String> unpairedIds = new HashSet<>();
 
@@ -85,13 +91,14 @@ final class ElementSuccessors {
 
     /** The next index of a former element, or {@link ElementPairs#NONE}. */
     int of(int former) {
-        return pairs.partnerOf(former);
+        return disputed.get(former) ? NONE : pairs.partnerOf(former);
     }
 
     /** Whether an element without a successor may have been changed instead of removed. */
     boolean isDoubtful(int former) {
         String id = ElementPairs.idOf(known.get(former));
-        return (id == null || ElementPairs.isPlaceholder(id)) ? !unpairedIds.isEmpty() : unpairedIds.contains(id);
+        return disputed.get(former)
+                || ((id == null || ElementPairs.isPlaceholder(id)) ? !unpairedIds.isEmpty() : unpairedIds.contains(id));
     }
 
     /** If a status passes to the next step, that step can look like the former one in a new position. */
@@ -110,38 +117,70 @@ final class ElementSuccessors {
 
     private void pairChanged() {
         List<UniqueField> fields = uniqueFields();
-        UniqueField key = findKey(fields);
+        UniqueField firstKey = findKey(fields);
+        boolean isSure = firstKey != null && (firstKey.isSku() || staysInPlace(firstKey));
+        UniqueField key = isSure ? firstKey : findBetterText(fields, firstKey);
         if (key != null) {
-            // A status or a single count is often equal by chance
-            boolean isReliable = !key.isStatus() && (key.isText() || key.hasKeyName() || known.size() > 1);
-            key.indexes().forEach((former, index) -> pair(former, index, isReliable));
+            pairByKey(key, firstKey == null ? key : firstKey);
         }
         boolean keepsSize = known.size() == next.size();
         if (keepsSize
                 && !isSet
-                && IntStream.range(0, known.size()).allMatch(index -> of(index) == NONE || of(index) == index)) {
+                && IntStream.range(0, known.size())
+                        .allMatch(index -> pairs.partnerOf(index) == NONE || pairs.partnerOf(index) == index)) {
             IntStream.of(pairs.unpairedLeft()).forEach(index -> pair(index, index, false));
             return;
         }
         pairByTexts(fields, key);
         if (keepsSize && isSet && pairs.unpairedLeft().length == 1) {
             pair(pairs.unpairedLeft()[0], pairs.unpairedRight()[0], false);
+        } else if (keepsSize && isSet && pairs.unpairedLeft().length == 0 && disputed.cardinality() == 1) {
+            disputed.clear(); // also the only change of a set
         }
     }
 
     /**
+     * A text such as an owner can pass to a new element. So a pair is disputed if it contradicts the named key, or
+     * if the element moves and gives up an id 0 that may be real.
+     */
+    private void pairByKey(UniqueField key, UniqueField namedKey) {
+        // A status or a single count is often equal by chance
+        boolean isReliable = !key.isStatus() && (key.isText() || key.hasKeyName() || known.size() > 1);
+        // If 0 repeats, it is no real id
+        boolean mayZeroBeReal =
+                !isSet && known.valueStream().filter(ElementPairs::hasIdZero).count() == 1;
+        Map<Integer, Integer> rivals = new HashMap<>();
+        namedKey.indexes().forEach((former, index) -> rivals.put(index, former));
+        int[] changed = pairs.unpairedLeft();
+        key.indexes().forEach((former, index) -> pair(former, index, isReliable));
+        for (int former : changed) {
+            int index = of(former);
+            if (index != NONE) {
+                boolean losesZero = mayZeroBeReal && index != former && ElementPairs.hasIdZero(known.get(former));
+                disputed.set(
+                        former, losesZero || contradicts(namedKey, former, index, rivals.getOrDefault(index, NONE)));
+            }
+        }
+    }
+
+    /** The rival is the former element that had the named key of the next one. It loses only if it keeps fewer values. */
+    private boolean contradicts(UniqueField namedKey, int former, int index, int rival) {
+        return rival != former
+                && has(known.get(former), namedKey)
+                && has(next.get(index), namedKey)
+                && (rival == NONE || keptValues(rival, index) >= keptValues(former, index));
+    }
+
+    /**
      * Prefers {@code sku}, then a text that shows that no element has moved, and then the first field that may be a key.
-     * So the shifts of a week are known by their days, even if they swap their {@code nurseId}. If there is no such field,
-     * or only its name suggests a key, the other texts compete.
+     * So the shifts of a week are known by their days, even if they swap their {@code nurseId}.
      */
     private @Nullable UniqueField findKey(List<UniqueField> fields) {
-        UniqueField key = Stream.<Predicate<UniqueField>>of(
+        return Stream.<Predicate<UniqueField>>of(
                         UniqueField::isSku, field -> field.isText() && isUnchanged(field), this::mayBeKey)
                 .flatMap(rule -> fields.stream().filter(rule))
                 .findFirst()
                 .orElse(null);
-        boolean isSure = key != null && (key.isSku() || staysInPlace(key));
-        return isSure ? key : findBetterText(fields, key);
     }
 
     /**

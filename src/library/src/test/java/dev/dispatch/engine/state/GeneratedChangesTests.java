@@ -39,7 +39,9 @@ class GeneratedChangesTests {
         /** One to three changes, additions, removals or moves. */
         FEW,
         /** Each element gets another amount and a random place, as in a ranking. */
-        ALL
+        ALL,
+        /** The first of several elements leaves. A new one with its status or assignee joins at the end. */
+        QUEUE
     }
 
     record WithId(String status, int amount, int id) {}
@@ -49,6 +51,12 @@ class GeneratedChangesTests {
     record WithText(String subject, String status, int amount) {}
 
     record WithTextLast(int amount, String progress, String subject) {}
+
+    record WithJobId(String assignee, String jobId, int amount) {}
+
+    record WithTeamId(String code, int teamId, int amount) {}
+
+    record Numbered(int id, String text, int amount) {}
 
     record Anonymous(String status, int amount) {}
 
@@ -60,8 +68,17 @@ class GeneratedChangesTests {
                 case "sku" -> new WithSku(status, amount, "s" + owner);
                 case "text" -> new WithText("t" + owner, status, amount);
                 case "last" -> new WithTextLast(amount, status, "t" + owner);
+                case "job" -> new WithJobId("a" + STATUSES.indexOf(status), "j" + owner, amount);
+                case "team" -> new WithTeamId("t" + owner, STATUSES.indexOf(status), amount);
+                case "zero" -> new Numbered(owner, "a" + STATUSES.indexOf(status), amount);
+                case "late" -> new Numbered(awaitsId() ? 0 : owner + 1, "t" + owner, amount);
                 default -> new Anonymous(status, amount);
             };
+        }
+
+        /** Three of five elements get their id only with their second amount. */
+        private boolean awaitsId() {
+            return owner % 5 < 3 && amount == owner + 1;
         }
     }
 
@@ -83,6 +100,19 @@ class GeneratedChangesTests {
             last, java.util.List, FEW, 2, 1
             text, java.util.List, ALL, 0, 0
             last, java.util.List, ALL, 0, 0
+            job,  java.util.List, QUEUE, 0, 0
+            zero, java.util.List, QUEUE, 0, 0
+            job,  java.util.List, FEW, 2, 0
+            job,  java.util.Set,  FEW, 3, 0
+            zero, java.util.List, FEW, 1, 0
+            zero, java.util.Set,  FEW, 1, 0
+            team, java.util.List, FEW, 2, 1
+            team, java.util.Set,  FEW, 3, 1
+            team, java.util.List, ALL, 0, 0
+            late, java.util.List, FEW, 2, 1
+            late, java.util.Set,  FEW, 2, 1
+            late, java.util.List, ALL, 0, 4
+            late, java.util.Set,  ALL, 0, 0
             """)
     void valuesFollowTheirElements(String key, Class<?> collection, Edit edit, double maxMoved, double maxLost) {
         JavaType type = MAPPER.getTypeFactory()
@@ -95,10 +125,17 @@ class GeneratedChangesTests {
             JsonMapper mapper =
                     key.equals("text") || key.equals("last") ? MAPPERS.get(names.nextInt(MAPPERS.size())) : MAPPER;
             StateCodec<Object> older = codecs.computeIfAbsent(mapper, any -> new StateCodec<>(mapper, type));
+            if (key.equals("zero")) {
+                serial = 0;
+            }
             List<Element> before = Stream.generate(this::newElement)
                     .limit(1 + random.nextInt(6))
                     .toList();
-            List<Element> after = edit == Edit.FEW ? changeFew(before) : changeAll(before);
+            List<Element> after = switch (edit) {
+                case FEW -> changeFew(before);
+                case ALL -> changeAll(before);
+                case QUEUE -> advance(before);
+            };
             List<Object> next = after.stream().map(element -> element.as(key)).toList();
             byte[] written = older.write(
                     collection == Set.class ? new HashSet<>(next) : next, older.read(store(mapper, before, key)));
@@ -148,6 +185,15 @@ class GeneratedChangesTests {
             }
         }
         return holders;
+    }
+
+    private List<Element> advance(List<Element> before) {
+        List<Element> elements = new ArrayList<>(before);
+        if (elements.size() > 1) {
+            Element first = elements.remove(0);
+            elements.add(new Element(serial++, first.status(), serial++));
+        }
+        return elements;
     }
 
     private List<Element> changeAll(List<Element> before) {

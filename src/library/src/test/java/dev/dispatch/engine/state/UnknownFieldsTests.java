@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -425,6 +426,30 @@ class UnknownFieldsTests {
                 .contains("'x':2");
     }
 
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void newJobInheritsNothingByItsOwner(CapturedOutput output) {
+        record Job(String owner, String jobId) {}
+        String stored = "[{'owner':'Ada','jobId':'j1','approval':1},{'owner':'Bob','jobId':'j2','approval':2}]";
+        assertThat(turn(Job[].class, stored, any -> new Job[] {new Job("Bob", "j2"), new Job("Ada", "j3")}))
+                .isEqualTo("[{'owner':'Bob','jobId':'j2','approval':2},{'owner':'Ada','jobId':'j3'}]");
+        assertThat(output).as("the owner could be the key too").containsOnlyOnce("loses 'approval'");
+        assertThat(turn(Job[].class, stored, any -> new Job[] {new Job("Bob", "j1"), new Job("Ada", "j3")}))
+                .as("if the owner and the key disagree on each element")
+                .doesNotContain("approval");
+    }
+
+    @Test
+    void onlyChangeOfASetKeepsItsFieldsWhenAReferenceChanges() {
+        record Ticket(String code, int teamId) {}
+        record Board(LinkedHashSet<Ticket> all) {}
+        assertThat(turn(
+                        Board.class,
+                        "{'all':[{'code':'a','teamId':7,'x':1},{'code':'b','teamId':8,'x':2}]}",
+                        any -> new Board(new LinkedHashSet<>(List.of(new Ticket("b", 8), new Ticket("a", 9))))))
+                .contains("8,'x':2", "9,'x':1");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"null", "0", "-1", "''", "'00000000-0000-0000-0000-000000000000'"})
     void elementKeepsItsFieldsWhenItGetsItsIdLate(String placeholder) {
@@ -449,6 +474,27 @@ class UnknownFieldsTests {
                 .isEqualTo("[{'id':1,'tries':0},{'id':0,'tries':1,'x':1}]");
         assertThat(turn(Task[].class, stored, any -> new Task[] {new Task(1, 5)}))
                 .doesNotContain("'x'");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void newElementInAnotherPlaceInheritsNothingFromIdZero(CapturedOutput output) {
+        record Job(int id, String owner) {}
+        String stored = "[{'id':0,'owner':'Ada','approval':1},{'id':1,'owner':'Bob','approval':2}]";
+        assertThat(turn(Job[].class, stored, any -> new Job[] {new Job(1, "Bob"), new Job(2, "Ada")}))
+                .isEqualTo("[{'id':1,'owner':'Bob','approval':2},{'id':2,'owner':'Ada'}]");
+        assertThat(output).as("the id could be late too").containsOnlyOnce("loses 'approval'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"null", "-1", "''", "'00000000-0000-0000-0000-000000000000'"})
+    void elementCanMoveWhileItGetsItsIdIfThePlaceholderIsNotZero(String placeholder) {
+        record Line(Object id, String code) {}
+        assertThat(turn(
+                        Line[].class,
+                        "[{'id':%s,'code':'a','x':1},{'id':1,'code':'b','x':2}]".formatted(placeholder),
+                        any -> new Line[] {new Line(1, "b"), new Line(2, "a")}))
+                .contains("'b','x':2", "'a','x':1");
     }
 
     record Route(List<Integer> stops, double length, boolean isNew) {}
