@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 import dev.dispatch.engine.turn.pool.ApplicationPool;
 import dev.dispatch.engine.turn.pool.PoolGate;
@@ -23,7 +24,7 @@ class PoolBacklogTests {
     private final List<String> turns = new ArrayList<>();
 
     PoolBacklogTests() {
-        ApplicationPool pool = new ApplicationPool("pool", List.of(DATA_SOURCE), () -> 10, () -> 0, () -> 0);
+        ApplicationPool pool = new ApplicationPool("pool", List.of(DATA_SOURCE), () -> 10, () -> 0, () -> 0, mock());
         loop.pools = List.of(new PoolGate(pool, () -> Instant.ofEpochMilli(loop.now)));
         loop.threads = threads::add;
         loop.onTurn = turn -> {

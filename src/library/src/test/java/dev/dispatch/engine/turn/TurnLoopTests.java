@@ -369,7 +369,7 @@ class TurnLoopTests {
         WorkerRoster roster = rosterOf(100);
         AtomicInteger active = new AtomicInteger(4);
         gates = List.of(new PoolGate(
-                new ApplicationPool("dataSource", List.of("key"), () -> 4, active::get, () -> 0), () -> now));
+                new ApplicationPool("dataSource", List.of("key"), () -> 4, active::get, () -> 0, mock()), () -> now));
         // A turn of another kind takes the guaranteed place, and never ends
         var unused = new PoolLimit("other", gates, 1, () -> now).openTicket();
         TransactionSynchronizationManager.getResource("key");

@@ -2,6 +2,7 @@ package dev.dispatch.engine.turn.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
 
 import java.time.Instant;
 import java.util.HashSet;
@@ -18,7 +19,7 @@ class PoolCallersTests {
     private int size = 2;
     private int active = 2;
     private final PoolCallers callers = new PoolCallers(
-            new ApplicationPool("dataSource", List.of(), () -> size, () -> active, () -> 0),
+            new ApplicationPool("dataSource", List.of(), () -> size, () -> active, () -> 0, mock()),
             kindsThatWait::contains,
             () -> Instant.ofEpochMilli(now.get()));
     private final CallerLimit.Wait first = arrive("accounts");

@@ -3,165 +3,176 @@ package dev.dispatch.engine.turn.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
-import java.time.Instant;
+import dev.dispatch.engine.turn.pool.CountingPool.Turn;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules of the gate, on a pool that only counts. */
+/** The rule of the gate, on a pool that only counts. */
 class PoolGateTests {
-    private static final long IMPORT_MILLIS = 25_000;
-
-    private int size = 10;
-    private int active;
-    private int waiting;
-    private long now = 1_800_000_000_000L;
-    private final PoolGate gate = new PoolGate(
-            new ApplicationPool("", List.of(), () -> size, () -> active, () -> waiting),
-            () -> Instant.ofEpochMilli(now));
+    private final CountingPool pool = new CountingPool(10);
     private final PoolGate.Lane imports = lane();
 
     private PoolGate.Lane lane() {
-        return gate.newLane("", Set.of(), false);
+        return pool.newLane(false);
     }
 
-    /** Lets turns enter and keep their connections, until the next one has waited for a second. Returns how many. */
-    private int fill(PoolGate.Lane lane) {
-        int before = active;
-        while (gate.tryEnter(lane)) {
-            active++;
+    private Turn enter(PoolGate.Lane lane) {
+        return Objects.requireNonNull(pool.tryEnter(lane), "The turn has to wait");
+    }
+
+    /** Lets turns enter and keep their connections, until the next one has waited for a second. */
+    private List<Turn> fill(PoolGate.Lane lane) {
+        List<Turn> turns = new ArrayList<>();
+        for (Turn turn = pool.tryEnter(lane); turn != null; turn = pool.tryEnter(lane)) {
+            turns.add(turn.takeConnection());
         }
-        now += 1_000;
-        assertThat(gate.tryEnter(lane)).isFalse();
-        return active - before;
+        pool.now += 1_000;
+        assertThat(pool.tryEnter(lane)).isNull();
+        return turns;
     }
 
-    private void end(PoolGate.Lane lane, long millisInside) {
-        active--;
-        lane.leave(millisInside);
+    private static void end(Turn turn) {
+        turn.returnConnection().end();
     }
 
     private boolean takesShortTurn(PoolGate.Lane lane) {
-        boolean hasEntered = gate.tryEnter(lane);
-        if (hasEntered) {
-            lane.leave(1);
+        Turn turn = pool.tryEnter(lane);
+        if (turn != null) {
+            end(turn.takeConnection());
         }
-        return hasEntered;
+        return turn != null;
     }
 
     @Test
     void onlyKindKeepsTheWholeShare() {
-        assertThat(fill(imports)).isEqualTo(8);
-        end(imports, IMPORT_MILLIS);
-        assertThat(fill(imports)).isOne();
+        List<Turn> turns = fill(imports);
+        assertThat(turns).hasSize(8);
+        end(turns.get(0));
+        assertThat(fill(imports)).hasSize(1);
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1, 0", "2, 1, 0", "3, 1, 1", "5, 3, 1", "10, 7, 1", "50, 39, 1"})
-    void slowKindLeavesTheReserve(int connections, int taken, int reserve) {
-        size = connections;
+    @CsvSource({"1, 1, 0", "2, 1, 0", "3, 1, 1", "4, 2, 1", "5, 3, 1", "6, 4, 1", "10, 7, 1", "50, 39, 1"})
+    void busyKindLeavesTheReserve(int connections, int taken, int reserve) {
+        pool.size = connections;
         PoolGate.Lane other = lane();
+        takesShortTurn(imports);
 
-        assertThat(fill(imports)).isEqualTo(taken);
-        assertThat(fill(other)).isEqualTo(reserve);
+        assertThat(fill(imports)).hasSize(taken);
+        assertThat(fill(other)).hasSize(reserve);
+    }
+
+    @Test
+    void freeConnectionGoesToTheWaitingKindThatHoldsTheFewest() {
+        PoolGate.Lane mails = lane();
+        List<Turn> running = fill(imports);
+        imports.waiting.set(10);
+        mails.waiting.set(10);
+
+        running.subList(0, 4).forEach(PoolGateTests::end);
+
+        for (int turn = 0; turn < 3; turn++) {
+            assertThat(pool.tryEnter(imports)).isNull();
+            enter(mails).takeConnection();
+        }
+    }
+
+    @Test
+    void amongEqualsAKindYieldsForAsLongAsItHasJustHeldAConnection() {
+        pool.size = 2;
+        PoolGate.Lane mails = lane();
+        Turn running = fill(imports).get(0);
+        imports.waiting.set(1);
+        mails.waiting.set(1);
+
+        end(running);
+        long since = pool.now;
+        while (pool.tryEnter(imports) == null) {
+            Turn mail = enter(mails).takeConnection();
+            pool.now += 10;
+            end(mail);
+        }
+
+        assertThat(pool.now - since).isBetween(980L, 1_000L);
+    }
+
+    @Test
+    void turnsOfAPoolWithRoomNeitherWaitForEachOtherNorInstallTheTracker() {
+        PoolGate.Lane mails = lane();
+        takesShortTurn(imports);
+        enter(imports).takeConnection();
+        mails.waiting.set(2);
+
+        for (int turn = 0; turn < 256; turn++) {
+            enter(imports).takeConnection().returnConnection();
+            assertThat(takesShortTurn(mails)).isTrue();
+            pool.now += 2;
+        }
+
+        assertThat(pool.isTracked).isFalse();
     }
 
     @Test
     void connectionsOfTheApplicationDoNotUseUpTheReserve() {
         PoolGate.Lane other = lane();
         fill(imports);
-        active++;
+        pool.active++;
 
         assertThat(takesShortTurn(other)).isTrue();
     }
 
     @Test
-    void manyLanesLeaveAConnectionForANestedTransaction() {
-        active = 2;
+    void turnsMayHoldAQuarterOfAPoolThatTheApplicationHasFilled() {
+        pool.size = 20;
+        pool.active = 20;
 
-        for (int job = 0; job < 10; job++) {
-            active += gate.tryEnter(lane()) ? 1 : 0;
+        while (pool.tryEnter(imports) != null) {
+            pool.waiting++;
+            pool.now += 10_000;
         }
 
-        assertThat(active).isEqualTo(9);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"3, 2", "4, 3", "10, 8"})
-    void quickKindKeepsTheWholeShare(int connections, int share) {
-        size = connections;
-        PoolGate.Lane quick = lane();
-        takesShortTurn(quick);
-
-        assertThat(fill(quick)).isEqualTo(share);
+        assertThat(pool.waiting).isEqualTo(5);
     }
 
     @Test
-    void shortImportsYieldTheReserveForAWhileAfterAQuickKindHasWaited() {
-        size = 5;
-        PoolGate.Lane quick = lane();
-        takesShortTurn(quick);
-        takesShortTurn(imports);
-        fill(imports);
-        assertThat(takesShortTurn(quick)).isFalse();
+    void manyLanesLeaveAConnectionForANestedTransaction() {
+        pool.active = 2;
 
-        end(imports, 500);
+        for (int job = 0; job < 10; job++) {
+            fill(lane());
+        }
 
-        assertThat(fill(imports)).isZero();
-        assertThat(takesShortTurn(quick)).isTrue();
-        now += 4_000;
-        assertThat(fill(imports)).isOne();
-    }
-
-    @Test
-    void frequentCallsDoNotHideThatImportsBlockTheReserve() {
-        PoolSimulation pool = new PoolSimulation(10);
-        pool.start(new PoolSimulation.Load(500, 0, 0), false);
-        pool.run(4_000);
-        pool.start(new PoolSimulation.Load(2, 0, 5), true);
-        PoolSimulation.Turns mails = pool.start(new PoolSimulation.Load(2, 200, 0), false);
-
-        pool.run(15_000);
-
-        assertThat(mails.perSecond()).isGreaterThan(200);
-    }
-
-    @Test
-    void kindsThatBothBlockTheReserveKeepUsingIt() {
-        PoolGate.Lane exports = lane();
-        takesShortTurn(exports);
-        takesShortTurn(imports);
-        fill(imports);
-        end(imports, 500);
-        assertThat(fill(exports)).isOne();
-
-        end(imports, 500);
-
-        assertThat(fill(imports)).isOne();
+        assertThat(pool.active).isEqualTo(9);
     }
 
     @Test
     void secondSlowKindHoldsTheReserveOnlyUntilAnyImportEnds() {
         PoolGate.Lane exports = lane();
-        fill(imports);
-        assertThat(fill(exports)).isOne();
-        assertThat(fill(lane())).isZero();
+        List<Turn> running = fill(imports);
+        assertThat(fill(exports)).hasSize(1);
+        assertThat(fill(lane())).isEmpty();
 
-        end(imports, IMPORT_MILLIS);
+        end(running.get(0));
 
-        assertThat(fill(imports) + fill(exports)).isZero();
+        assertThat(fill(imports)).isEmpty();
+        assertThat(fill(exports)).isEmpty();
         assertThat(takesShortTurn(lane())).isTrue();
     }
 
     @ParameterizedTest
     @CsvSource({"9, false", "10, true"})
-    void shortTurnBorrowsAConnectionUnlessTheApplicationHasOnlyOne(int connections, boolean borrows) {
-        size = connections;
+    void quickKindBorrowsAConnectionUnlessTheApplicationHasOnlyOne(int connections, boolean borrows) {
+        pool.size = connections;
         PoolGate.Lane quick = lane();
-        takesShortTurn(quick);
         fill(imports);
+        Turn turn = enter(quick).takeConnection().returnConnection();
+        pool.now += 25_000;
+        turn.end();
         fill(lane());
 
         assertThat(takesShortTurn(quick)).isEqualTo(borrows);
@@ -169,96 +180,142 @@ class PoolGateTests {
 
     @Test
     void kindsThatTurnSlowBorrowOneConnectionOnce() {
+        PoolGate.Lane first = pool.newLane(true);
         fill(imports);
-        PoolGate.Lane first = gate.newLane("", Set.of(), true);
-        PoolGate.Lane second = gate.newLane("", Set.of(), true);
+        fill(lane());
 
-        assertThat(fill(first) + fill(second)).isOne();
-        end(first, IMPORT_MILLIS);
-        assertThat(fill(first)).isZero();
+        List<Turn> borrowers = fill(first);
+
+        assertThat(borrowers).hasSize(1);
+        assertThat(fill(pool.newLane(true))).isEmpty();
+        end(borrowers.get(0));
+        assertThat(fill(first)).isEmpty();
     }
 
     @Test
     void callerThatHoldsAConnectionLeavesTheLastOneFree() {
-        PoolGate.Lane quick = gate.newLane("", Set.of(), true);
-        fill(quick);
-        gate.callers.add(mock());
-        active++;
+        fill(imports);
+        fill(lane());
+        pool.gate.callers.add(mock());
+        pool.active++;
 
-        assertThat(gate.tryEnter(gate.newLane("", Set.of(), true))).isFalse();
+        assertThat(pool.tryEnter(pool.newLane(true))).isNull();
     }
 
     @Test
     void callTakesTheLastConnectionIfCallersHoldAllOthers() {
-        // Two long turns, which have returned their connections
-        assertThat(gate.tryEnter(imports)).isTrue();
-        assertThat(gate.tryEnter(imports)).isTrue();
-        for (active = 0; active < 9; active++) {
-            gate.callers.add(mock());
+        // Two long turns, which the gate has not seen return their connections
+        enter(imports);
+        enter(imports);
+        for (pool.active = 0; pool.active < 9; pool.active++) {
+            pool.gate.callers.add(mock());
         }
 
-        assertThat(gate.tryEnter(gate.newLane("", Set.of(), true))).isTrue();
-    }
-
-    @Test
-    void importsDoNotInheritTheReserveFromQuickTurnsThatEnd() {
-        PoolGate.Lane quick = gate.newLane("", Set.of(), true);
-        fill(quick);
-
-        for (int ended = 0; ended < 8; ended++) {
-            end(quick, 1);
-            active += gate.tryEnter(imports) ? 1 : 0;
-        }
-
-        assertThat(active).isEqualTo(7);
+        assertThat(pool.tryEnter(pool.newLane(true))).isNotNull();
     }
 
     @ParameterizedTest
     @CsvSource({"3, 1", "10, 7"})
     void turnsThatGoOnWithoutTheirConnectionsPassABusyApplication(int connections, int ofApplication) {
-        size = connections;
-        active = ofApplication;
+        pool.size = connections;
+        pool.active = ofApplication;
+        pool.install();
         PoolGate.Lane brief = lane();
-        takesSlowTurn(brief);
 
         for (int turn = 0; turn < 256; turn++) {
-            assertThat(gate.tryEnter(brief)).isTrue();
-            now += 2;
+            enter(brief).takeConnection().returnConnection();
         }
     }
 
-    private void takesSlowTurn(PoolGate.Lane lane) {
-        assertThat(gate.tryEnter(lane)).isTrue();
-        lane.leave(IMPORT_MILLIS);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void turnsThatNeedNoConnectionForLongShareTheReserve(boolean isLazy) {
+        PoolGate.Lane brief = lane();
+        takesShortTurn(brief);
+        fill(imports);
+
+        for (int count = 0; count < 256; count++) {
+            assertThat(pool.tryEnter(imports)).isNull();
+            Turn turn = enter(brief);
+            assertThat(pool.tryEnter(brief)).isNull();
+            if (isLazy) {
+                pool.now += 2;
+            } else {
+                turn.takeConnection().returnConnection();
+            }
+        }
     }
 
     @Test
-    void turnsThatGoOnWithoutTheirConnectionsShareTheReserve() {
-        PoolGate.Lane brief = lane();
-        takesSlowTurn(brief);
+    void untrackedTurnsThatHaveReturnedTheirConnectionsDoNotBarTheReserve() {
+        PoolGate.Lane crawls = lane();
+        takesShortTurn(crawls);
+        for (int turn = 0; turn < 100; turn++) {
+            enter(crawls).takeConnection().returnConnection();
+            pool.now += 2;
+        }
+
+        assertThat(fill(imports)).hasSize(7);
+        assertThat(takesShortTurn(crawls)).isTrue();
+    }
+
+    @Test
+    void untrackedImportsStayWithinTheShareIfTheGateMistakesThemForBriefTurns() {
+        pool.size = 20;
+        PoolGate.Lane crawls = lane();
+        takesShortTurn(crawls);
+        takesShortTurn(imports);
+        List<Turn> running = new ArrayList<>();
+        for (int turn = 0; turn < 100; turn++) {
+            Turn entered = enter(turn < 14 ? imports : crawls).takeConnection();
+            if (turn >= 14) {
+                running.add(entered.returnConnection());
+            }
+            pool.now += 2;
+        }
+        running.forEach(Turn::end);
+
         fill(imports);
 
-        for (int turn = 0; turn < 256; turn++) {
-            assertThat(gate.tryEnter(imports)).isFalse();
-            assertThat(gate.tryEnter(brief)).isTrue();
-            assertThat(gate.tryEnter(brief)).isFalse();
-            now += 2;
-        }
-        active++; // a request of the application
-        assertThat(fill(brief)).isZero();
-        active--;
-        assertThat(gate.tryEnter(brief)).isTrue();
+        assertThat(pool.active).isEqualTo(15);
+    }
+
+    @Test
+    void brokenConnectionCountsAgainstItsKindOnlyUntilItsTurnEnds() {
+        PoolGate.Lane mails = lane();
+        fill(imports);
+        Turn turn = enter(mails).takeConnection();
+        pool.active--; // the pool drops the connection without an event
+        assertThat(takesShortTurn(mails)).isFalse();
+        assertThat(takesShortTurn(lane())).isTrue();
+
+        turn.end();
+
+        assertThat(takesShortTurn(mails)).isTrue();
+    }
+
+    @Test
+    void firstImportsDoNotMakeTheGateRememberAPeakOfTheApplication() {
+        PoolGate.Lane calls = pool.newLane(true);
+        fill(imports);
+        pool.active += 3;
+        assertThat(takesShortTurn(calls)).isFalse();
+
+        pool.active -= 3;
+
+        assertThat(takesShortTurn(calls)).isTrue();
     }
 
     @Test
     void gateForgetsATurnThatThePoolCountedTwice() {
-        while (gate.tryEnter(imports)) {
-            waiting = ++active == 3 ? 1 : 0;
+        for (Turn turn = pool.tryEnter(imports); turn != null; turn = pool.tryEnter(imports)) {
+            turn.takeConnection();
+            pool.waiting = pool.active == 3 ? 1 : 0;
         }
-        assertThat(active).isEqualTo(7);
+        assertThat(pool.active).isEqualTo(7);
 
-        now += 3_000;
+        pool.now += 3_000;
 
-        assertThat(gate.tryEnter(imports)).isTrue();
+        assertThat(pool.tryEnter(imports)).isNotNull();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.HikariPoolMXBean;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
@@ -21,7 +22,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +40,7 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -77,10 +81,17 @@ class PoolLimitTests {
      * when time passes, but the clock of these tests stands still.
      */
     private ApplicationPool countingOnce(ApplicationPool real) {
-        return new ApplicationPool(real.bean(), real.keys(), real.size(), real.active(), () -> {
-            long queued = threads.stream().filter(PoolLimitTests::isQueued).count();
-            return (int) Math.min(queued, real.waiting().getAsInt());
-        });
+        return new ApplicationPool(
+                real.bean(),
+                real.keys(),
+                real.size(),
+                real.active(),
+                () -> {
+                    long queued =
+                            threads.stream().filter(PoolLimitTests::isQueued).count();
+                    return (int) Math.min(queued, real.waiting().getAsInt());
+                },
+                real.tracker());
     }
 
     private static boolean isQueued(Thread thread) {
@@ -126,8 +137,35 @@ class PoolLimitTests {
 
     /** A query that lasts until the test ends. */
     private boolean slowQuery(DataSource source) {
-        return Objects.requireNonNull(
-                new JdbcTemplate(source).execute((Connection connection) -> connection.isValid(0) && end.join()));
+        return queryDuring(source, end::join);
+    }
+
+    private static boolean queryDuring(DataSource source, BooleanSupplier work) {
+        return Objects.requireNonNull(new JdbcTemplate(source)
+                .execute((Connection connection) -> connection.isValid(0) && work.getAsBoolean()));
+    }
+
+    private void registerBeansFor(String way) {
+        application.registerBean("proxy", DataSource.class, () -> new LazyConnectionDataSourceProxy(pool));
+        if (way.startsWith("JPA")) {
+            registerJpa();
+        }
+    }
+
+    /** Holds a connection of the pool during some work. */
+    private boolean useConnection(String way, BooleanSupplier work) {
+        return switch (way) {
+            case "query" -> queryDuring(pool, work);
+            case "transaction" ->
+                new TransactionTemplate(new JdbcTransactionManager(pool)).execute(status -> queryDuring(pool, work));
+            case "proxy" -> queryDuring(application.getBean("proxy", DataSource.class), work);
+            case "JPA transaction" ->
+                new TransactionTemplate(new JpaTransactionManager(application.getBean(EntityManagerFactory.class)))
+                        .execute(status -> queryDuring(pool, work));
+            default ->
+                SharedEntityManagerCreator.createSharedEntityManager(application.getBean(EntityManagerFactory.class))
+                        .callWithConnection(connection -> work.getAsBoolean());
+        };
     }
 
     private void awaitActive(HikariDataSource source, int connections) {
@@ -161,28 +199,47 @@ class PoolLimitTests {
     @ParameterizedTest
     @ValueSource(strings = {"query", "transaction", "proxy", "JPA transaction", "JPA query"})
     void burstLeavesTheApplicationAFifthOfItsPool(String way) {
-        application.registerBean("proxy", DataSource.class, () -> new LazyConnectionDataSourceProxy(pool));
-        if (way.startsWith("JPA")) {
-            registerJpa();
-        }
+        registerBeansFor(way);
 
-        begin(kind(), 30, () -> switch (way) {
-            case "query" -> slowQuery(pool);
-            case "transaction" ->
-                new TransactionTemplate(new JdbcTransactionManager(pool)).execute(status -> slowQuery(pool));
-            case "proxy" -> slowQuery(application.getBean("proxy", DataSource.class));
-            case "JPA transaction" ->
-                new TransactionTemplate(new JpaTransactionManager(application.getBean(EntityManagerFactory.class)))
-                        .execute(status -> slowQuery(pool));
-            default ->
-                SharedEntityManagerCreator.createSharedEntityManager(application.getBean(EntityManagerFactory.class))
-                        .callWithConnection(connection -> end.join());
-        });
+        begin(kind(), 30, () -> useConnection(way, end::join));
 
         awaitActive(pool, 8);
         assertThat(pool.getHikariPoolMXBean().getThreadsAwaitingConnection()).isZero();
         stop();
         assertThat(completed).hasValue(30);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"query", "transaction", "proxy", "JPA transaction", "JPA query"})
+    void turnsThatHaveReturnedTheirConnectionsLeaveTheReserveToTheNextOnes(String way) {
+        registerBeansFor(way);
+        PoolLimit mails = kind();
+        begin(kind(), 10, () -> slowQuery(pool));
+        awaitActive(pool, 7);
+        AtomicInteger queried = new AtomicInteger();
+
+        begin(mails, 20, () -> {
+            useConnection(way, () -> true);
+            queried.incrementAndGet();
+            return end.join();
+        });
+
+        await().until(() -> queried.get() == 20);
+        awaitActive(pool, 7);
+    }
+
+    @Test
+    void poolIsUntouchedUntilATurnHasToWait() {
+        PoolLimit kind = kind();
+        begin(kind, 8, () -> slowQuery(pool));
+        awaitActive(pool, 8);
+        HikariPoolMXBean running = pool.getHikariPoolMXBean();
+        Supplier<String> tracker = () -> String.valueOf(ReflectionTestUtils.getField(running, "metricsTracker"));
+        assertThat(tracker.get()).contains("$NopMetricsTrackerDelegate");
+
+        begin(kind, 1, this::query);
+
+        await().until(() -> tracker.get().contains("$MetricsTrackerDelegate"));
     }
 
     @ParameterizedTest

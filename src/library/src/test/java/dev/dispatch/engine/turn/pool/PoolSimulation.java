@@ -1,6 +1,5 @@
 package dev.dispatch.engine.turn.pool;
 
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -8,73 +7,98 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Runs turns through a real {@link PoolGate} in virtual time, on a pool that only counts. Each lane polls once in a
- * millisecond. There is no {@link PoolLimit} and no processor, so a real application reaches lower rates.
+ * Runs turns and requests on a {@link CountingPool}, in steps of a millisecond. There is no {@link PoolLimit} and no
+ * processor, so a real application reaches lower rates.
  */
 final class PoolSimulation {
-    private static final long START = 1_800_000_000_000L;
     private static final int TURNS_AT_ONCE = 256;
+    private static final int BRIEF_MILLIS = 5;
 
-    /** A turn holds a connection, and then goes on without it. With an interval of 0, there is an endless backlog. */
-    record Load(int holdMillis, int restMillis, int intervalMillis) {}
+    /**
+     * A turn holds a connection, and then goes on without it.
+     *
+     * @param intervalMillis the mean time between two bursts; 0 for an endless backlog
+     * @param burst how many turns are due together
+     * @param slowEvery only one in so many turns holds its connection for {@code holdMillis}; the others are brief
+     */
+    record Load(int holdMillis, int restMillis, int intervalMillis, int burst, int slowEvery) {
+        static Load backlog(int holdMillis, int restMillis) {
+            return new Load(holdMillis, restMillis, 0, 1, 1);
+        }
+
+        static Load every(int intervalMillis, int burst, int holdMillis) {
+            return new Load(holdMillis, 0, intervalMillis, burst, 1);
+        }
+    }
 
     private record Event(long at, Runnable action) {}
 
     /** The turns of one lane. */
     final class Turns {
+        final Load load;
         private final PoolGate.Lane lane;
-        private final Load load;
         private final SplittableRandom arrivals = new SplittableRandom(started.size());
-        private long dueAt = now;
+        private long dueAt = pool.now;
+        private int begun;
         private int inside;
         private int holding;
         private long heldMillis;
-        private int entered;
+        private int connected;
         private long waitedMillis;
 
         private Turns(Load load, boolean areCalls) {
-            this.lane = gate.newLane("", Set.of(), areCalls);
+            this.lane = pool.newLane(areCalls);
             this.load = load;
         }
 
-        /** Derived from the use of connections, so that a long turn counts in part before it ends. */
-        double perSecond() {
-            return heldMillis * 1_000.0 / load.holdMillis() / (now - measuredSince);
+        /** How many connections these turns have held on average. */
+        double connections() {
+            return (double) heldMillis / (pool.now - measuredSince);
         }
 
         /** The mean time from when a turn is due until it has its connection. */
         double meanWaitMillis() {
-            return (double) (waitedMillis + Math.max(0, now - dueAt)) / Math.max(1, entered);
+            return (double) (waitedMillis + Math.max(0, pool.now - dueAt)) / Math.max(1, connected);
         }
 
-        private void poll() {
-            while (dueAt <= now && inside < TURNS_AT_ONCE && gate.tryEnter(lane)) {
-                long enteredAt = now;
-                long wasDueAt = dueAt;
-                inside++;
-                dueAt += arrivals.nextInt(2 * load.intervalMillis() + 1);
-                queued.add(() -> connect(wasDueAt, enteredAt));
+        /** Tells the gate how many turns wait. */
+        private void updateWaiting() {
+            int due = load.intervalMillis() == 0 ? TURNS_AT_ONCE : load.burst() - begun % load.burst();
+            lane.waiting.set(dueAt > pool.now ? 0 : Math.min(due, TURNS_AT_ONCE - inside));
+        }
+
+        private boolean tryEnter() {
+            CountingPool.Turn turn = lane.waiting() > 0 ? pool.tryEnter(lane) : null;
+            if (turn == null) {
+                return false;
             }
+            long wasDueAt = dueAt;
+            inside++;
+            if (++begun % load.burst() == 0) {
+                dueAt += load.burst() > 1 ? load.intervalMillis() : arrivals.nextInt(2 * load.intervalMillis() + 1);
+            }
+            queued.add(() -> connect(turn, pool.now - wasDueAt));
+            pool.waiting++;
+            updateWaiting();
+            return true;
         }
 
-        private void connect(long wasDueAt, long enteredAt) {
-            active++;
+        private void connect(CountingPool.Turn turn, long waitMillis) {
+            turn.takeConnection();
             holding++;
-            entered++;
-            waitedMillis += now - wasDueAt;
-            long returnsAt = now + vary(load.holdMillis());
-            events.add(new Event(returnsAt, () -> {
-                active--;
+            connected++;
+            waitedMillis += waitMillis;
+            after(random.nextInt(load.slowEvery()) == 0 ? load.holdMillis() : BRIEF_MILLIS, () -> {
+                turn.returnConnection();
                 holding--;
-            }));
-            events.add(new Event(returnsAt + vary(load.restMillis()), () -> {
-                inside--;
-                lane.leave(now - enteredAt);
-            }));
+                after(load.restMillis(), () -> {
+                    inside--;
+                    turn.end();
+                });
+            });
         }
     }
 
@@ -82,19 +106,13 @@ final class PoolSimulation {
     private final Queue<Event> events = new PriorityQueue<>(Comparator.comparingLong(Event::at));
     private final Queue<Runnable> queued = new ArrayDeque<>();
     private final List<Turns> started = new ArrayList<>();
-    private final int size;
-    private final PoolGate gate;
-    private int active;
-    private long now = START;
+    private final CountingPool pool;
     private long measuredSince;
+    private int mostHeld;
 
     PoolSimulation(int size) {
-        this.size = size;
-        this.gate = new PoolGate(
-                new ApplicationPool("", List.of(), () -> size, () -> active, queued::size),
-                () -> Instant.ofEpochMilli(now));
-        // The kinds that start later have their lanes from the beginning
-        gate.newLane("", Set.of(), false);
+        pool = new CountingPool(size);
+        pool.newLane(false); // the kinds that start later have their lanes from the beginning
     }
 
     Turns start(Load load, boolean areCalls) {
@@ -103,31 +121,63 @@ final class PoolSimulation {
         return turns;
     }
 
+    /** Starts requests of the application, which do not pass the gate. They need 40 % of the pool. */
+    void startRequests() {
+        queued.add(() -> {
+            pool.active++;
+            after(4 * pool.size, () -> pool.active--);
+        });
+        pool.waiting++;
+        after(random.nextInt(21), this::startRequests);
+    }
+
+    /** The most connections that turns have held at once. */
+    int mostHeld() {
+        return mostHeld;
+    }
+
     /** Lets time pass. Afterwards, the figures of the turns cover this time. */
     void run(long millis) {
-        measuredSince = now;
+        measuredSince = pool.now;
         for (Turns turns : started) {
-            turns.entered = 0;
+            turns.connected = 0;
             turns.heldMillis = 0;
             turns.waitedMillis = 0;
         }
-        for (; now < measuredSince + millis; now++) {
-            while (!events.isEmpty() && events.element().at() <= now) {
+        for (; pool.now < measuredSince + millis; pool.now++) {
+            while (!events.isEmpty() && events.element().at() <= pool.now) {
                 events.remove().action().run();
             }
-            for (int index = 0; index < started.size(); index++) {
-                Collections.swap(started, index, random.nextInt(index, started.size()));
-                started.get(index).poll();
-            }
-            while (active < size && !queued.isEmpty()) {
+            pollGate();
+            while (pool.active < pool.size && !queued.isEmpty()) {
+                pool.waiting--;
                 queued.remove().run();
             }
-            started.forEach(turns -> turns.heldMillis += turns.holding);
+            int held = 0;
+            for (Turns turns : started) {
+                turns.heldMillis += turns.holding;
+                held += turns.holding;
+            }
+            mostHeld = Math.max(mostHeld, held);
         }
     }
 
-    /** Varies a time by a tenth, so that turns do not run in lockstep. */
-    private long vary(int millis) {
-        return (long) (millis * random.nextDouble(0.9, 1.1) + random.nextDouble());
+    /** The lanes poll in a random order. They go on until no turn enters, because the gate wakes the next lane. */
+    private void pollGate() {
+        for (int index = 0; index < started.size(); index++) {
+            Collections.swap(started, index, random.nextInt(index, started.size()));
+            started.get(index).updateWaiting();
+        }
+        for (boolean hasEntered = true; hasEntered; ) {
+            hasEntered = false;
+            for (Turns turns : started) {
+                hasEntered |= turns.tryEnter();
+            }
+        }
+    }
+
+    /** Varies the time by a tenth, so that turns do not run in lockstep. */
+    private void after(int millis, Runnable action) {
+        events.add(new Event(pool.now + (long) (millis * random.nextDouble(0.9, 1.1) + random.nextDouble()), action));
     }
 }

@@ -3,47 +3,68 @@ package dev.dispatch.engine.turn.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.turn.pool.PoolSweep.Cell;
+import dev.dispatch.engine.turn.pool.PoolSweep.Kind;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the gate achieves in each cell of the sweep. {@code bin/measure pool-sweep} prints the cells. */
+/** What the rule of the gate promises in each cell of the sweep. {@code bin/measure pool-sweep} prints more cells. */
 class PoolSweepTests {
-    private static final List<Cell> CELLS = PoolSweep.measure(List.of(2, 3, 10, 20));
+    private static final List<Cell> CELLS =
+            PoolSweep.measure(List.of(2, 3, 5, 10, 20), List.of(5, 30, 200, 900, 5_000));
 
     /** Turns get only one connection of a pool of two, so that pool has no reserve. */
-    private static final List<Cell> WITH_RESERVE =
-            CELLS.stream().filter(cell -> cell.size() > 2).toList();
+    private static final List<Cell> BESIDE_ONE_SLOW_KIND = CELLS.stream()
+            .filter(cell -> cell.size() > 2 && !cell.mix().kinds().contains(Kind.EXPORTS))
+            .toList();
 
     @Test
-    void importsDoNotStarveMails() {
-        // One connection serves 500 mails in a second. Imports that are quick themselves alternate with the mails
-        assertThat(WITH_RESERVE).allMatch(cell -> cell.mails() > Math.min(300, 0.8 * cell.imports()));
-        assertThat(WITH_RESERVE).filteredOn(cell -> cell.holdMillis() >= 30).allMatch(cell -> cell.mails() > 300);
+    void noBacklogStarvesBesideOneSlowKind() {
+        assertThat(BESIDE_ONE_SLOW_KIND)
+                .allMatch(cell -> Collections.min(cell.connections().values()) >= fewestConnections(cell));
+    }
+
+    /** Requests leave little more than one connection of a pool of three, and two backlogs and the calls share it. */
+    private static double fewestConnections(Cell cell) {
+        return cell.size() == 3 && cell.mix().hasRequests() ? 1 / 3.0 : 0.5;
     }
 
     @Test
-    void callsDoNotWaitForImports() {
-        assertThat(WITH_RESERVE).allMatch(cell -> cell.callWaitMillis() < Math.min(200, 20 + cell.holdMillis() / 6.0));
-        assertThat(CELLS).filteredOn(cell -> cell.size() >= 10).allMatch(cell -> cell.callWaitMillis() < 1);
+    void occasionalTurnsAndCallsHardlyWaitBesideOneSlowKind() {
+        assertThat(BESIDE_ONE_SLOW_KIND)
+                .allMatch(cell -> cell.waitMillis().values().stream().allMatch(millis -> millis < 100));
     }
 
     @Test
-    void importsGiveUpLittleMoreThanTheReserve() {
-        assertThat(CELLS).allMatch(cell -> connections(cell, cell.imports()) > 0.65 * Math.max(1, share(cell) - 1));
-    }
-
-    @Test
-    void shortImportsUseTheReserveWhileOtherKindsAreIdle() {
+    void callsHardlyWaitBesideTwoSlowKindsIfTheyCanBorrow() {
         assertThat(CELLS)
-                .filteredOn(cell -> cell.holdMillis() <= 900)
-                .allMatch(cell -> connections(cell, cell.importsAlone()) > share(cell) - 0.5);
+                .filteredOn(cell -> cell.size() >= 10)
+                .allMatch(cell -> cell.waitMillis().getOrDefault(Kind.CALLS, 0.0) < 100);
+    }
+
+    @Test
+    void equalBacklogsDifferByAtMostOneConnection() {
+        assertThat(CELLS)
+                .filteredOn(cell -> cell.mix().kinds().containsAll(List.of(Kind.IMPORTS, Kind.EXPORTS)))
+                .isNotEmpty()
+                .allMatch(cell -> Collections.max(cell.connections().values())
+                                - Collections.min(cell.connections().values())
+                        <= 1);
+    }
+
+    @Test
+    void backlogsLeaveOnlyTheReserveIdle() {
+        assertThat(CELLS)
+                .filteredOn(cell -> !cell.mix().hasRequests() && cell.size() > 2)
+                .allMatch(cell -> cell.connections().values().stream().reduce(0.0, Double::sum) > share(cell) - 1.5);
+    }
+
+    @Test
+    void turnsBorrowAtMostOneConnectionAndNeverTheLast() {
+        assertThat(CELLS).allMatch(cell -> cell.mostHeld() <= Math.min(share(cell) + 1, cell.size() - 1));
     }
 
     private static int share(Cell cell) {
         return cell.size() - Math.max(1, cell.size() / 5);
-    }
-
-    private static double connections(Cell cell, double importsPerSecond) {
-        return importsPerSecond * cell.holdMillis() / 1_000;
     }
 }
