@@ -121,7 +121,8 @@ public final class PoolLimit {
     private void updateBackoff(int passed, long now) {
         for (KindLanes each : lanes) {
             int queued = each.gate.pool.countQueued(running);
-            if (queued > each.gate.guaranteedTurns()) {
+            // Turns also queue while a pool opens its connections, but that queue ends without a backoff
+            if (queued > each.gate.guaranteedTurns() && each.gate.pool.shortage() > each.gate.guaranteedTurns()) {
                 bottleneck = each.gate.pool;
                 backoff.onCongestion(passed - queued, now);
                 return;

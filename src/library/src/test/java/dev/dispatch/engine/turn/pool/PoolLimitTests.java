@@ -2,12 +2,16 @@ package dev.dispatch.engine.turn.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -240,6 +244,22 @@ class PoolLimitTests {
         begin(kind, 1, this::query);
 
         await().until(() -> tracker.get().contains("$MetricsTrackerDelegate"));
+    }
+
+    @Test
+    void kindDoesNotBackOffWhileThePoolOpensItsConnections() throws SQLException {
+        DataSource slowDatabase = mock();
+        AtomicInteger opened = new AtomicInteger();
+        when(slowDatabase.getConnection())
+                .then(call -> opened.getAndIncrement() == 0 || end.join()
+                        ? DriverManager.getConnection("jdbc:h2:mem:")
+                        : null);
+        pool.setDataSource(slowDatabase);
+        PoolLimit kind = kind();
+        begin(kind, 8, () -> slowQuery(pool));
+        await().until(() -> threads.stream().filter(PoolLimitTests::isQueued).count() == 7);
+
+        assertThat(limitAfter(kind, 400)).isEqualTo(16);
     }
 
     @ParameterizedTest
