@@ -254,6 +254,27 @@ tests:
       - alertname: CallsNotDurable
         eval_time: 5m
 
+  - name: an operator pauses a kind, and forgets it
+    interval: 1m
+    input_series:
+      - series: dispatch_workers_kind_paused_seconds{job="shop", instance="a", kind="rides"}
+        values: 0+60x90 0x5
+      - series: dispatch_messages_oldest_seconds{job="shop", instance="a", kind="rides"}
+        values: 0+60x90 0x5
+    alert_rule_test:
+      - alertname: MessagesWaiting
+        eval_time: 30m
+      - alertname: KindPaused
+        eval_time: 30m
+      - alertname: KindPaused
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {job: shop, kind: rides}
+            exp_annotations:
+              summary: The kind rides has been paused for 1h 10m 0s; resume it in the console
+      - alertname: KindPaused
+        eval_time: 93m
+
   - name: messages and jobs fail until an operator retries them
     interval: 1m
     input_series:

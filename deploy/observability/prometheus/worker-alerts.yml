@@ -14,6 +14,11 @@ groups:
         annotations:
           summary: "Turns of {{ $labels.kind }} are up to {{ $value | humanizeDuration }} late"
 
+      - alert: KindPaused
+        expr: max by (job, kind) (dispatch_workers_kind_paused_seconds) > 3600
+        annotations:
+          summary: "The kind {{ $labels.kind }} has been paused for {{ $value | humanizeDuration }}; resume it in the console"
+
       - alert: WorkersNotStored
         expr: min by (job) (dispatch_store_safe and on (job, instance) dispatch_workers_running) == 0 # the gauge has already waited 30 s
         annotations:
@@ -63,7 +68,10 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the attempts of messages for {{ $labels.kind }} fail"
 
       - alert: MessagesWaiting
-        expr: max by (job, kind) (dispatch_messages_oldest_seconds) > 300 # includes the messages of paused workers
+        # Includes the messages of paused workers, but not those of a paused kind
+        expr: |
+          max by (job, kind) (dispatch_messages_oldest_seconds) > 300
+          unless max by (job, kind) (dispatch_workers_kind_paused_seconds) > 0
         for: 5m
         annotations:
           summary: "A message for {{ $labels.kind }} has waited for {{ $value | humanizeDuration }}"

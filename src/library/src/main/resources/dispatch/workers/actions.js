@@ -5,7 +5,7 @@ import { count, nounOf, retention } from "./texts.js";
 
 const ACTIONS = {
   run: { verb: "Run", done: "Scheduled a turn for", consequence: "Their next turns are due at once. Paused workers are skipped." },
-  pause: { verb: "Pause", done: "Paused", consequence: "They take no turns until they are resumed. Running turns end first." },
+  pause: { verb: "Pause", done: "Paused", consequence: "They take no turns until they are resumed. Running turns end first. New workers still run; to stop those too, pause the whole kind." },
   resume: { verb: "Resume", done: "Resumed", consequence: "Workers that missed a turn take it at once." },
   terminate: { verb: "Terminate", done: "Terminated", consequence: "A terminated worker takes no more turns. This cannot be undone." },
 };

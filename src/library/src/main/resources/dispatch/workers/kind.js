@@ -5,6 +5,7 @@ import { showCharts } from "./charts.js";
 import { $, reconcile, write } from "./dom.js";
 import { workerList } from "./list.js";
 import { messageList } from "./messages.js";
+import { showPauseButton } from "./pauses.js";
 import { ago, count, nounOf, number } from "./texts.js";
 
 /** A search that is being typed needs no new charts. */
@@ -36,10 +37,11 @@ export function kindPage(kindName, refresh) {
   return async (kind) => {
     const [{ minutes, causes }, showDeadLetters, showList] = await Promise.all([
       get(`kinds/${encodeURIComponent(kindName)}`, KEEP_MILLIS),
-      loadDeadLetters(!kind.deadLetters),
+      loadDeadLetters(kind, !kind.deadLetters),
       loadList(kind),
     ]);
     return () => {
+      showPauseButton(kind, refresh);
       showCharts(minutes, kind);
       showCauses(kind, causes);
       showDeadLetters();

@@ -39,7 +39,7 @@ const STATUSES = {
   retrying: ({ nextAttemptAt }) => [`Next attempt ${fromNow(nextAttemptAt)}`, "failure"],
   postponed: ({ nextAttemptAt }) => [`Postponed; next attempt ${fromNow(nextAttemptAt)}`, "warning"],
   held: () => ["Waits for a change of the worker, or after a crash", "warning"],
-  due: () => ["Waits for older turns, a free thread or the store"],
+  due: (message, kind) => (kind.isPaused ? ["Waits until the kind is resumed", "warning"] : ["Waits for older turns, a free thread or the store"]),
   dead: ({ deadSince }) => [`Gave up ${ago(deadSince)}`, "failure"],
 };
 
@@ -53,7 +53,7 @@ export function messageList(list, kindName, name, refresh) {
   const section = $(`#${list}`);
   let view = { page: 0, search: "" };
   let reveals = location.hash === `#${list}`;
-  let debounce;
+  let debounce, kind;
 
   function go(change) {
     view = { ...view, ...change };
@@ -85,7 +85,7 @@ export function messageList(list, kindName, name, refresh) {
     write($(".id", row), `Id: ${id}`);
     write($(".sent", row), ago(sentAt));
     $(".sent", row).title = time(sentAt);
-    write($(".why span", row), ...STATUSES[status](message));
+    write($(".why span", row), ...STATUSES[status](message, kind));
     write($(".why small", row), [failures && count(failures, "failed attempt"), reason].filter(Boolean).join(": "));
     $("[value=retry]", row).hidden = status !== "dead" && !message.nextAttemptAt;
     $("[value=discard]", row).hidden = status === "running";
@@ -131,7 +131,8 @@ export function messageList(list, kindName, name, refresh) {
     debounce = setTimeout(() => go({ search: target.value.trim(), page: 0 }), DEBOUNCE_MILLIS);
   };
 
-  return async (isEmpty) => {
+  return async (latest, isEmpty) => {
+    kind = latest;
     const { page, search } = view;
     const answer = isEmpty ? EMPTY : await get(path + queryOf({ name, search, page, size: PAGE_SIZE }));
     return (showsEmpty) => show(answer, search, showsEmpty);

@@ -41,7 +41,7 @@ export const workersWith = (kind, status) => kind[status === "gave-up" ? "gaveUp
 export const hasMail = (kind) => kind.receives || kind.messages > 0 || kind.deadLetters > 0;
 
 /** Whether the workers of a kind can have a status. A recurring job is never paused by its failures. */
-export const canHave = (kind, status) => ({ "has-messages": hasMail(kind), "gave-up": !kind.recurring })[status] ?? true;
+export const canHave = (kind, status) => ({ "has-messages": hasMail(kind), "gave-up": !kind.recurring, overdue: !kind.isPaused })[status] ?? true;
 
 /** A recurring job that has used up its attempts is not failing, because it waits for its next time. */
 export const hasSkipped = ({ lastOutcome, failures }) => lastOutcome?.succeeded === false && !failures;
@@ -80,6 +80,7 @@ export function nextTurn({ runningSince, receiving, paused, gaveUp, nextTurnAt, 
   if (!nextTurnAt) return { text: "idle", note: "no turn is scheduled" };
   const late = since(nextTurnAt);
   const note = time(nextTurnAt);
+  if (late >= 0 && kind.isPaused) return { text: "kind is paused", note: `due since ${note}` };
   if (late > MARGIN_MILLIS) return { text: `${roughly(late)} late`, tone: "warning", note };
   return { text: fromNow(nextTurnAt), note };
 }

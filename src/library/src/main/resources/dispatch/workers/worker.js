@@ -15,7 +15,7 @@ export function workerPage(kindName, name, refresh) {
     const isEditing = showState(worker);
     $("#worker").hidden = !worker && !isEditing;
     write($("#missing"), worker ? "" : `There is no such worker in ${kindName}. ${retention(kind)}`);
-    write($("#status"), ...status(worker));
+    write($("#status"), ...status(kind, worker));
     showActions(kind, worker && !worker.ended && {
       label: (verb) => (verb === "Run" ? "Run now" : verb),
       description: `“${name}”`,
@@ -48,7 +48,7 @@ export function workerPage(kindName, name, refresh) {
     const worker = await get(`${path}${path.includes("?") ? "&" : "?"}ended=true`).catch((problem) => {
       if (problem.status !== 404) throw problem;
     });
-    const [showMailbox, showDeadLetters] = await Promise.all([loadMailbox(!worker?.messages), loadDeadLetters(kind.recurring)]);
+    const [showMailbox, showDeadLetters] = await Promise.all([loadMailbox(kind, !worker?.messages), loadDeadLetters(kind, kind.recurring)]);
     return () => {
       show(kind, worker);
       showMailbox(kind.receives && !worker?.ended);
@@ -57,11 +57,12 @@ export function workerPage(kindName, name, refresh) {
   };
 }
 
-function status(worker) {
+function status(kind, worker) {
   if (!worker) return [""];
   if (worker.ended) return end(worker.ended);
   if (worker.gaveUp) return ["Gave up", "failure"];
   if (worker.paused) return ["Paused", "warning"];
+  if (kind.isPaused) return ["Kind is paused", "warning"];
   if (hasSkipped(worker)) return ["Last run failed", "failure"];
   return worker.failures ? ["Failing", "failure"] : ["Active", "success"];
 }

@@ -3,6 +3,7 @@ import { base, get, kindUrl } from "./api.js";
 import { $, reconcile, write } from "./dom.js";
 import { kindPage } from "./kind.js";
 import { showDepartures, showInstances, showKinds, showWarnings } from "./overview.js";
+import { loadPauses, showPauses } from "./pauses.js";
 import { number } from "./texts.js";
 import { showWaiting } from "./waiting.js";
 import { workerPage } from "./worker.js";
@@ -24,7 +25,9 @@ let lastMillis = 0;
 
 async function load() {
   // First: without an active instance, the other calls fail
-  const instances = await get("instances", kindName ? WARNING_MILLIS : 0);
+  const [instances, pauses] = await Promise.all([get("instances", kindName ? WARNING_MILLIS : 0), loadPauses()]);
+  const isPaused = (name) => pauses.some((pause) => pause.kind === name);
+  showPauses(pauses, refresh);
   showWarnings(instances);
   if (!kindName) showInstances(instances, refresh);
   // A new departure does not wait for the counts, because a failover delays them
@@ -34,6 +37,7 @@ async function load() {
   const wasMissing = kinds && kindName && !find();
   // The page of a worker shows no counts, and a search that is being typed needs no new ones
   if (!workerName || !find() || find().missingAt.length) kinds = await get("workers", REFRESH_MILLIS / 2);
+  kinds = kinds.map((kind) => ({ ...kind, isPaused: isPaused(kind.name) }));
   showDepartures(instances, workerName ? null : kinds);
   if (!kindName) return () => showKinds(kinds);
   const kind = find();
@@ -78,11 +82,12 @@ function showConnection(state, text, notice) {
 }
 
 function showNavigation() {
-  const update = (link, { name, failing }) => {
+  const update = (link, { name, failing, isPaused }) => {
     link.href = kindUrl(name);
     link.ariaCurrent = name !== kindName ? null : workerName ? "true" : "page";
     write(link.firstChild, name);
-    write(link.lastChild, failing && !workerName ? `${number(failing)} failing` : "", "failure");
+    if (isPaused) write(link.lastChild, "paused", "warning");
+    else write(link.lastChild, failing && !workerName ? `${number(failing)} failing` : "", "failure");
   };
   reconcile($("#kinds"), kinds, update, () => {
     const link = document.createElement("a");

@@ -77,7 +77,7 @@ public interface Workers<S> {
      * @throws MessageFailedException if the attempt has failed, or the worker has ended first. The message leaves no dead letter then
      * @throws WorkersUnavailableException if the worker is paused, if the thread is interrupted, or if there is no outcome within the
      *     {@code timeout} of the kind plus five seconds. The message may still be handled, and becomes a dead letter if it then fails. Give it an
-     *     idempotency key to make a retry safe
+     *     idempotency key to make a retry safe. While an operator has paused the whole kind, the call is refused before its message is sent
      * @throws UnreadableStateException if the message is handled, but another version has written a state that does not fit the type
      * @throws IllegalStateException if called from a turn or a writing transaction, where it could deadlock
      */

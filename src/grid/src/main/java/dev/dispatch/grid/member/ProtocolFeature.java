@@ -7,15 +7,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A behaviour of a command that an older backup would replay with another result. Each member announces the features
- * that it knows, and an owner uses one only while all members know it. So upgrades and rollbacks need no full stop.
+ * A behaviour that an older member lacks, such as that of a command which an older backup would replay with another
+ * result. Each member announces the features that it knows, and an owner uses one only while all members know it. So
+ * upgrades and rollbacks need no full stop.
  *
  * <p>An older member joins without data, so the owners see it before it gets a backup. The names are part of the
  * protocol.
  */
 public enum ProtocolFeature {
     /** An exchange can fetch the attempts for which callers wait, ahead of older turns. */
-    CALLS_SKIP_BACKLOG;
+    CALLS_SKIP_BACKLOG,
+
+    /** An instance obeys the pause of a whole kind. */
+    KIND_PAUSE;
 
     /** The value of {@link MemberConfig#FEATURES} in this version. */
     static String attribute() {
@@ -28,7 +32,7 @@ public enum ProtocolFeature {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    private boolean isKnownTo(Member member) {
+    public boolean isKnownTo(Member member) {
         String known = member.getAttribute(MemberConfig.FEATURES);
         return known != null && known.lines().anyMatch(name()::equals);
     }

@@ -4,6 +4,7 @@ import com.hazelcast.config.EvictionPolicy;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.MaxSizePolicy;
 import dev.dispatch.engine.cluster.DelaySurvey;
+import dev.dispatch.engine.cluster.KindPauses;
 import dev.dispatch.engine.cluster.protocol.WorkerProtocol;
 import dev.dispatch.engine.console.ConsoleTypes;
 import dev.dispatch.engine.store.outbox.OutboxTypes;
@@ -47,6 +48,7 @@ class EngineConfiguration {
             CompactType.register(config, OutboxTypes.all());
             CompactType.register(config, ConsoleTypes.all());
             DelaySurvey.configure(config);
+            KindPauses.configure(config);
 
             Transport.configure(config);
         };

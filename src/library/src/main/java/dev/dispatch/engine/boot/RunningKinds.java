@@ -10,6 +10,7 @@ import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.cluster.DelaySurvey;
 import dev.dispatch.engine.cluster.HeapBudget;
 import dev.dispatch.engine.cluster.HeapSurvey;
+import dev.dispatch.engine.cluster.KindPauses;
 import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.KindRosters;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
@@ -80,6 +81,7 @@ final class RunningKinds {
     private final WorkerEvents events;
     private final List<PoolGate> gates;
     private final DelaySurvey delays;
+    private final KindPauses pauses;
 
     /** Starts no thread before the first follow-up. After the stop, the next owners of the rosters forward the rest. */
     private final ScheduledExecutorService forwarding = new ScheduledThreadPoolExecutor(
@@ -99,7 +101,12 @@ final class RunningKinds {
     private volatile Optional<ForeignKinds> foreign = Optional.empty();
 
     /** Starts nothing yet. {@code engine} has the beans of {@link EngineConfiguration}. */
-    RunningKinds(BeanFactory engine, Optional<WorkerStore> store, List<ApplicationPool> pools, InstantSource clock) {
+    RunningKinds(
+            BeanFactory engine,
+            Optional<WorkerStore> store,
+            List<ApplicationPool> pools,
+            KindPauses pauses,
+            InstantSource clock) {
         this.member = engine.getBean(HazelcastInstance.class);
         this.instances = engine.getBean(Instances.class);
         this.properties = engine.getBean(DispatchProperties.class);
@@ -107,6 +114,7 @@ final class RunningKinds {
         this.clusterClock = engine.getBean("clusterClock", InstantSource.class);
         this.clock = clock;
         this.store = store;
+        this.pauses = pauses;
         this.gates = pools.stream().map(pool -> new PoolGate(pool, clock)).toList();
         member.getUserContext().put(OwnerClocks.KEY, new OwnerClocks(clock, clusterClock));
         this.delays = new DelaySurvey(member, this::ownDelays);
@@ -186,6 +194,10 @@ final class RunningKinds {
                         member, watch.orElseThrow(), committer, pools, clock, clusterClock, failures, keys, listener));
         Running running = new Running(kind, turns);
         kind.kind().observer().stackTraces().shareIn(member.getMap(STACK_TRACE_MAP));
+        pauses.subscribe(kind.kind().name(), pause -> {
+            kind.setPause(pause);
+            turns.loop().setPause(pause);
+        });
         kind.open(rosterClient, calls);
         all.add(running);
         turns.start();
@@ -204,6 +216,10 @@ final class RunningKinds {
 
     DelaySurvey delays() {
         return delays;
+    }
+
+    KindPauses pauses() {
+        return pauses;
     }
 
     HeapBudget heap() {

@@ -66,7 +66,8 @@ class WorkersWebConfiguration {
                 engine::store,
                 engine::instances,
                 engine::overview,
-                () -> engine.runningKinds().delays());
+                () -> engine.runningKinds().delays(),
+                () -> engine.runningKinds().pauses());
         return RouterFunctions.nest(own.negate(), console.routes());
     }
 

@@ -2,6 +2,7 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.DurableCallClient;
 import dev.dispatch.engine.cluster.HeapBudget;
+import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
@@ -107,6 +108,15 @@ public class KindClient<S> implements OutboxRelay.Kind {
     /** Waits for the changes that are in flight. Must follow {@link #refuse}. */
     public void close() {
         rosters.close();
+    }
+
+    /** Refuses {@link Workers#call} during a pause of the kind. Null ends the pause. */
+    public void setPause(@Nullable KindPause pause) {
+        workers.pause = pause;
+    }
+
+    public Optional<KindPause> pause() {
+        return Optional.ofNullable(workers.pause);
     }
 
     public WorkerKind<S> kind() {

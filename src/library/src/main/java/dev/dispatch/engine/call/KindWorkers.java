@@ -1,5 +1,6 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -13,6 +14,7 @@ import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The implementation of {@link Workers} for one kind. It passes each call to the class that does that job. Thread-safe.
@@ -43,6 +46,9 @@ public class KindWorkers<S> implements Workers<S> {
 
     /** Set when the engine starts, which finds the connection pools. */
     final AtomicReference<CallerLimit> callers = new AtomicReference<>(CallerLimit.NONE);
+
+    /** Null while the kind runs. */
+    volatile @Nullable KindPause pause;
 
     @SuppressWarnings("this-escape") // KindOnCommit only stores the reference
     public KindWorkers(
@@ -81,6 +87,13 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public S call(String name, WorkerMessage<S> message) {
+        KindPause present = pause;
+        if (present != null) {
+            throw new WorkersUnavailableException(
+                    "The kind %s has been paused since %s, so the message is not sent; resume the kind in the console"
+                            .formatted(present.kind(), present.at()),
+                    null);
+        }
         return sender.call(name, message);
     }
 

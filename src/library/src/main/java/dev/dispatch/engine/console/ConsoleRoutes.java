@@ -8,6 +8,7 @@ import static org.springframework.web.servlet.function.RequestPredicates.GET;
 import static org.springframework.web.servlet.function.RequestPredicates.path;
 
 import dev.dispatch.engine.cluster.DelaySurvey;
+import dev.dispatch.engine.cluster.KindPauses;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.membership.Overview;
 import dev.dispatch.grid.cluster.DrainRefusedException;
@@ -51,7 +52,8 @@ public record ConsoleRoutes(
         Supplier<Optional<WorkerStore>> store,
         Supplier<Instances> instances,
         Supplier<Overview> overview,
-        Supplier<DelaySurvey> delays) {
+        Supplier<DelaySurvey> delays,
+        Supplier<KindPauses> pauses) {
     public static final String TRACE_ID = "{traceId}";
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -63,6 +65,7 @@ public record ConsoleRoutes(
         MessagesController messages = new MessagesController(kinds);
         MessageActionsController messageActions = new MessageActionsController(kinds);
         InstancesController instancesApi = new InstancesController(instances, overview);
+        PausesController pausesApi = new PausesController(kinds, pauses, instances);
         String api = root + "/api/workers";
 
         String kind = api + "/{kind}";
@@ -81,6 +84,8 @@ public record ConsoleRoutes(
                         root + "/api/{collection:instances|centers}/{id}/{action:drain|resume}",
                         instancesApi::drainOrResume)
                 .GET(root + "/api/kinds/{kind}", kindsApi::find)
+                .POST(root + "/api/kinds/{kind}/{action:pause|resume}", pausesApi::pauseOrResume)
+                .GET(root + "/api/pauses", pausesApi::list)
                 .GET(root + "/api/kinds/{kind}/messages", messages::mailbox)
                 .GET(root + "/api/kinds/{kind}/dead-letters", messages::deadLetters)
                 .POST(root + "/api/kinds/{kind}/{list:messages|dead-letters}/retry", messageActions::retry)

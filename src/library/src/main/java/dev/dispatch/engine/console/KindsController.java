@@ -21,6 +21,7 @@ record KindsController(KindLookup kinds) {
     /**
      * A kind with its counts.
      *
+     * @param overdue 0 while the kind is paused
      * @param missingAt the instances that own a share of the workers, but lack the Worker bean
      * @param stranded the number of workers at these instances
      * @param gaveUp the workers that are paused because a turn has used up its attempts
@@ -94,7 +95,9 @@ record KindsController(KindLookup kinds) {
                 rosters.stream().mapToLong(RosterOverview::paused).sum(),
                 settings.timeout().toMillis(),
                 rosters.stream().mapToLong(RosterOverview::running).sum(),
-                rosters.stream().mapToLong(RosterOverview::overdue).sum(),
+                client.pause().isPresent()
+                        ? 0
+                        : rosters.stream().mapToLong(RosterOverview::overdue).sum(),
                 settings.keepEnded().toMillis(),
                 stranded.values().stream().distinct().sorted().toList(),
                 byKey.entrySet().stream()

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param saves loads and saves rosters, and reads the outbox
  * @param heartbeats serves the {@link InstanceTable}, with a short timeout
- * @param lookups serves the {@link StoreReader}
+ * @param lookups serves the {@link StoreReader} and the {@link PauseTable}
  * @param keys serves the {@link KeyLookups} and {@link StoreReader#findEnded}, with a short timeout
  * @param borrowedPool the bean of the application that lends these connections; null if the store opens them itself
  */

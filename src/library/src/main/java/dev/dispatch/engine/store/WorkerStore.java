@@ -55,6 +55,7 @@ public final class WorkerStore {
     private final InstanceTable instances;
     private final StoreReader reader;
     private final KeyLookups keys;
+    private final PauseTable pauses;
     private final @Nullable OutboxInserter outbox;
 
     // By kind
@@ -80,6 +81,7 @@ public final class WorkerStore {
         this.instances = new InstanceTable(new WorkerSchema(connections.heartbeats(), settings.initializeSchema()));
         this.reader = new StoreReader(connections.lookups(), connections.keys());
         this.keys = new KeyLookups(connections.keys(), status::outage);
+        this.pauses = new PauseTable(connections.lookups());
     }
 
     /**
@@ -135,6 +137,10 @@ public final class WorkerStore {
 
     public StoredKeys keys() {
         return keys;
+    }
+
+    public PauseTable pauses() {
+        return pauses;
     }
 
     public StoreReader reader() {
@@ -291,6 +297,7 @@ public final class WorkerStore {
     public void close() {
         reader.close();
         keys.close();
+        pauses.close();
         abort();
         connections.close();
     }

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.TurnResult;
@@ -43,6 +44,7 @@ final class KindMetrics {
     private long windowSince;
     private volatile long maxLatenessMillis;
 
+    private volatile @Nullable KindPause pause;
     private volatile int running;
     private long maxLatenessSinceReport;
     private long warnedAt;
@@ -98,6 +100,7 @@ final class KindMetrics {
                 "dispatch.messages.dead.letters",
                 "Dead letters here",
                 count -> count.mail().deadLetters());
+        gauge("kind.paused.seconds", "Time since an operator has paused the kind; 0 while it runs", this::pauseSeconds);
         gauge("running", "Turns that run here", () -> running);
         gauge(
                 "lateness.max.seconds",
@@ -111,6 +114,18 @@ final class KindMetrics {
 
     private void scanned(String name, String description, Function<RosterCount, Number> value) {
         meters.gauge(name, description, null, () -> value.apply(scan.read(name)), "kind", kind);
+    }
+
+    /** Never 0 during a pause, even if the clocks differ. */
+    private double pauseSeconds() {
+        KindPause present = pause;
+        return present == null
+                ? 0
+                : Math.max(1, System.currentTimeMillis() - present.at().toEpochMilli()) / 1e3;
+    }
+
+    void setPause(@Nullable KindPause present) {
+        pause = present;
     }
 
     private static double ageSeconds(MailCount mail) {

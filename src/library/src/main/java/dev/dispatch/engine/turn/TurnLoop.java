@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.Delay;
+import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
@@ -13,6 +14,7 @@ import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.member.transport.BatchScope;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.time.Loop;
+import dev.dispatch.worker.Workers;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -20,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.util.ErrorHandler;
 
 /**
@@ -54,6 +58,8 @@ public final class TurnLoop<S> {
     /** A shorter wait is normal for a busy kind, and is no {@link Delay}. */
     private static final long MIN_DELAY_MILLIS = 1_000;
 
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
     private final WorkerKind<S> kind;
     private final KindRosterClient client;
     private final @Nullable Committer committer;
@@ -85,6 +91,7 @@ public final class TurnLoop<S> {
     private long exchangeFailedAt;
 
     private volatile Optional<Delay> delay = Optional.empty();
+    private volatile boolean isPaused;
     private volatile boolean isIdle;
     private volatile boolean haveTurnsEnded;
 
@@ -193,7 +200,7 @@ public final class TurnLoop<S> {
     private long sendDueExchanges(long now) {
         long nextExtraRoundAt = links.advanceExtraRounds(now);
         long dueBy = phase.isEnding() ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
-        boolean takesTurns = phase.beginsAttempts() && !cluster.isSuspended();
+        boolean takesTurns = phase.beginsAttempts() && !isPaused && !cluster.isSuspended();
         int capacity = takesTurns ? executor.capacity(links) : 0;
         int share = executor.share(links.size());
         if (takesTurns) {
@@ -299,7 +306,7 @@ public final class TurnLoop<S> {
 
     private void startTurns(RosterLink link, Exchange exchange, Exchange.Answer answer) {
         List<RunningTurn<S>> turns = new ArrayList<>();
-        if (!phase.isEnding() && link.isOwn()) {
+        if (!phase.isEnding() && !isPaused && link.isOwn()) {
             answer.due()
                     .forEach(worker -> turns.add(new RunningTurn<>(
                             kind, link.key, worker, link.attempts.withdrawn, keys, clock, client.nanoTime())));
@@ -383,6 +390,9 @@ public final class TurnLoop<S> {
         if (Math.abs(now - monitoredAt) >= MONITOR_MILLIS) {
             monitoredAt = now;
             links.forEach(link -> link.enforceTimeouts(now));
+            if (isPaused) {
+                metrics.resume(now);
+            }
             long waitMillis = links.sampleLongestWait(now);
             String bottleneck = describeBottleneck();
             metrics.report(executor.busyThreads(), waitMillis, bottleneck, now);
@@ -394,7 +404,7 @@ public final class TurnLoop<S> {
         List<Delay.ConnectionWait> connections = links.connectionWaits();
         long waitMillis =
                 connections.stream().mapToLong(Delay.ConnectionWait::waitMillis).reduce(backlogMillis, Math::max);
-        if (waitMillis < MIN_DELAY_MILLIS || !phase.takesScheduledTurns()) {
+        if (waitMillis < MIN_DELAY_MILLIS || isPaused || !phase.takesScheduledTurns()) {
             return Optional.empty();
         }
         return Optional.of(
@@ -424,6 +434,21 @@ public final class TurnLoop<S> {
     private void interrupt(String reason) {
         cancelQueued();
         links.forEach(link -> link.interrupt(reason));
+    }
+
+    /** Begins no attempt during a pause of the kind, in any phase. Null ends the pause. The calls must not overlap. */
+    public void setPause(@Nullable KindPause pause) {
+        metrics.setPause(pause);
+        if (isPaused != (pause != null)) {
+            isPaused = pause != null;
+            log.info(
+                    isPaused ? "The kind {} is paused; its turns and messages wait" : "The kind {} is resumed",
+                    kind.name());
+            events.execute(() -> {
+                cancelQueued();
+                metrics.resume(clock.millis());
+            });
+        }
     }
 
     /** Wakes the loop, because the members, the gate or the owners of rosters may have changed. */

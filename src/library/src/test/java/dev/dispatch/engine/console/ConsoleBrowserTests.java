@@ -158,6 +158,30 @@ class ConsoleBrowserTests {
     }
 
     @Test
+    void eachPageShowsWhoHasPausedAKind() {
+        try (Browser browser = open("/workers/devices")) {
+            browser.click("#pause-kind");
+            browser.awaitText("#question", "Pause the whole kind devices?");
+            browser.click("#confirm");
+            browser.awaitText("#pauses", "The kind devices is paused. user paused it on ");
+            try {
+                devices.enlist("Ada", HEALTHY);
+                browser.awaitText("[data-name=Ada] .next", "kind is paused");
+                assertThat(browser.shows("#pause-kind")).isFalse();
+                browser.show(CONSOLE + "/workers/devices/Ada").awaitText("#pauses", "user paused it");
+                browser.show(CONSOLE).awaitText("#kinds [data-name=devices]", "paused");
+                assertThat(browser.accessibilityProblems()).isEmpty();
+                assertFitsAPhone(browser);
+            } finally {
+                browser.click("#pauses button");
+                browser.click("#confirm");
+                browser.awaitNone("#pauses .notice");
+            }
+            await().until(() -> devices.find("Ada").orElseThrow().state().pollCount() > 0);
+        }
+    }
+
+    @Test
     void endedWorkerHasGivenUpOnlyIfItsHandlerFinishedIt() {
         Workers<String> parcels = DeviceApplication.workers(application, "parcels");
         parcels.enlist(Map.of("Ada", "signed", "Bob", "anonymous"));

@@ -7,6 +7,7 @@ import dev.dispatch.engine.store.InstanceTable.Contents;
 import dev.dispatch.engine.store.InstanceTable.Identity;
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
 import dev.dispatch.engine.store.MemberList;
+import dev.dispatch.engine.store.PauseTable;
 import dev.dispatch.grid.sql.StoreException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -55,6 +57,7 @@ public final class Heartbeat {
     private volatile @Nullable String secret;
     private volatile List<String> hosts = List.of();
     private volatile @Nullable InetSocketAddress address;
+    private volatile Consumer<MembershipSnapshot> listener = read -> {};
 
     /** {@code isRunning} says whether this host has a process with an id. */
     public Heartbeat(Identity self, InstanceTable table, LongPredicate isRunning, LongSupplier nanoTime) {
@@ -67,6 +70,12 @@ public final class Heartbeat {
     /** What the last successful beat has read. */
     Optional<MembershipSnapshot> latest() {
         return Optional.ofNullable(latest);
+    }
+
+    /** Passes the latest snapshot to the listener, and each later one before a permit can rest on it. */
+    void subscribe(Consumer<MembershipSnapshot> onRead) {
+        listener = onRead;
+        latest().ifPresent(onRead);
     }
 
     /** The {@code nanoTime} at which the last beat began, if that beat failed. */
@@ -119,6 +128,7 @@ public final class Heartbeat {
             }
             latest = read(start, members);
             failedAt = OptionalLong.empty();
+            latest().ifPresent(listener);
             return latest();
         } catch (StoreException e) {
             log.debug("Could not write the heartbeat; retrying", e); // the store warns
@@ -161,7 +171,8 @@ public final class Heartbeat {
                 detector.pulses(),
                 reports,
                 dead,
-                competitors.aheadOf(mine));
+                competitors.aheadOf(mine),
+                PauseTable.among(clusters));
     }
 
     /** An evicted instance counts as lost too, because survivors load its rosters long before its heartbeat times out. */

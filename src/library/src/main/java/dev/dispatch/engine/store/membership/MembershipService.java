@@ -2,6 +2,7 @@ package dev.dispatch.engine.store.membership;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.cluster.KindPauses;
 import dev.dispatch.engine.store.HeartbeatTimes;
 import dev.dispatch.engine.store.InstanceTable;
 import dev.dispatch.engine.store.membership.HazelcastMember.Pong;
@@ -79,6 +80,11 @@ public final class MembershipService implements MemberConfigCustomizer {
     /** Whether the instances find each other in a database that has never answered. */
     public boolean awaitsDatabase() {
         return usesDatabaseDiscovery() && heartbeat.secret() == null;
+    }
+
+    /** Lets each heartbeat load the pauses of the kinds. */
+    public void keepCurrent(KindPauses pauses) {
+        heartbeat.subscribe(read -> pauses.load(read.pauses(), read.readAt()));
     }
 
     public CrashCheck crashCheck() {

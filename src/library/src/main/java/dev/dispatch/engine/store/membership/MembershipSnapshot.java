@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store.membership;
 
+import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.store.HeartbeatTimes;
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
 import dev.dispatch.engine.store.MemberList;
@@ -27,7 +28,8 @@ record MembershipSnapshot(
         Map<UUID, DeadInstanceDetector.Pulse> pulses,
         Map<UUID, MemberList> reports,
         Set<UUID> dead,
-        List<InstanceRow> competitors) {
+        List<InstanceRow> competitors,
+        List<KindPause> pauses) {
 
     /** The last heartbeat of a process, by the clock of the database; 0 if it is unknown. */
     long seenAt(UUID process) {

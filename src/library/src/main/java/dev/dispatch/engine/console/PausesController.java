@@ -1,0 +1,68 @@
+package dev.dispatch.engine.console;
+
+import dev.dispatch.engine.cluster.KindPause;
+import dev.dispatch.engine.cluster.KindPauses;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.member.ProtocolFeature;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.io.IOException;
+import java.security.Principal;
+import java.time.Instant;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.Assert;
+import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.web.servlet.function.ServerResponse;
+
+/** The API that pauses and resumes whole kinds. Each change is logged. */
+record PausesController(KindLookup kinds, Supplier<KindPauses> pauses, Supplier<Instances> instances) {
+    private static final int MAX_BODY_BYTES = 4_096;
+
+    /**
+     * The pause of a kind.
+     *
+     * @param user null if that is unknown
+     * @param partial whether instances of an earlier version ignore the pause
+     */
+    record PauseResource(String kind, @Nullable String user, Instant since, boolean partial) {}
+
+    record Outcome(boolean paused, boolean partial) {}
+
+    ServerResponse list(ServerRequest request) {
+        Http.parameters(request);
+        return Http.json(kinds.all().get().values().stream()
+                .flatMap(client -> client.pause().stream())
+                .map(this::describe)
+                .toList());
+    }
+
+    private PauseResource describe(KindPause pause) {
+        return new PauseResource(pause.kind(), pause.user().isEmpty() ? null : pause.user(), pause.at(), isPartial());
+    }
+
+    private boolean isPartial() {
+        return !instances.get().allKnow(ProtocolFeature.KIND_PAUSE);
+    }
+
+    ServerResponse pauseOrResume(ServerRequest request) throws IOException {
+        Http.parameters(request);
+        String kind = kinds.of(request).kind().name();
+        Assert.isTrue(
+                Http.body(request, MAX_BODY_BYTES).isEmpty(),
+                "This route changes the whole kind, so the body must be {}. To select workers, use /workers/" + kind);
+        boolean isPaused = request.pathVariable("action").equals("pause");
+        String change = (isPaused ? "paused" : "resumed") + " the kind " + kind;
+        try {
+            pauses.get()
+                    .set(
+                            kind,
+                            isPaused,
+                            request.principal().map(Principal::getName).orElse(""));
+        } catch (WorkersUnavailableException e) {
+            AuditLog.log(request, "may have " + change);
+            throw e;
+        }
+        AuditLog.log(request, change);
+        return Http.json(new Outcome(isPaused, isPaused && isPartial()));
+    }
+}
