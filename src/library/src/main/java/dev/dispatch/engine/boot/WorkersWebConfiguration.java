@@ -3,6 +3,7 @@ package dev.dispatch.engine.boot;
 import static dev.dispatch.engine.turn.LibrarySetting.WEB_ENABLED;
 import static dev.dispatch.engine.turn.LibrarySetting.WEB_LOCAL;
 import static dev.dispatch.engine.turn.LibrarySetting.WEB_PATH;
+import static dev.dispatch.engine.turn.LibrarySetting.WEB_READ_ONLY_ROLE;
 import static dev.dispatch.engine.turn.LibrarySetting.WEB_ROLE;
 import static dev.dispatch.engine.turn.LibrarySetting.WEB_TRACE_URL;
 
@@ -76,6 +77,14 @@ class WorkersWebConfiguration {
         if (role.isEmpty()) {
             throw new InvalidSettingsException(WEB_ROLE.name(), role, "must be a role, or * for each logged-in user");
         }
+        String readOnlyRole = WEB_READ_ONLY_ROLE.valueIn(settings).strip();
+        if (!readOnlyRole.isEmpty() && (role.equals("*") || role.equals(readOnlyRole))) {
+            throw new InvalidSettingsException(
+                    WEB_READ_ONLY_ROLE.name(),
+                    readOnlyRole,
+                    "%s=%s would let these users change workers; set it to another role"
+                            .formatted(WEB_ROLE.name(), role));
+        }
         boolean local = withDefaultOfBundle(WEB_LOCAL).valueIn(settings);
         CloudPlatform platform = CloudPlatform.getActive(settings);
         boolean forwardsHeaders = LibrarySetting.bind(settings, "server.forward-headers-strategy", String.class)
@@ -86,7 +95,7 @@ class WorkersWebConfiguration {
                     "{}=true: the console needs no login from this machine; set it to false if a proxy runs here",
                     WEB_LOCAL.name());
         }
-        return new ConsoleAccess(role, local, forwardsHeaders);
+        return new ConsoleAccess(role, readOnlyRole, local, forwardsHeaders);
     }
 
     private static <T> LibrarySetting<T> withDefaultOfBundle(LibrarySetting<T> setting) {

@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
  * Who may read and steer workers by the console and its API.
  *
  * @param role that a logged-in user needs; {@code *} admits each one
+ * @param readOnlyRole admits a user only to read; empty if there is none
  * @param local whether requests from this machine need no login
  * @param forwardsHeaders whether the server takes a client's address from the headers of a proxy, and then removes them
  */
-public record ConsoleAccess(String role, boolean local, boolean forwardsHeaders) {
+public record ConsoleAccess(String role, String readOnlyRole, boolean local, boolean forwardsHeaders) {
 
+    private static final Set<String> READS = Set.of("GET", "HEAD");
     private static final Set<String> LOCAL_NAMES = Set.of("localhost", "127.0.0.1", "[::1]", "::1");
 
     private static final Pattern PROXY_HEADER =
@@ -26,21 +28,29 @@ public record ConsoleAccess(String role, boolean local, boolean forwardsHeaders)
     /** Why a request is refused, and which setting would admit it; null if it is admitted. */
     @Nullable
     String refusal(HttpServletRequest request) throws IOException {
-        boolean isLoggedIn = request.getUserPrincipal() != null;
-        if (isLoggedIn && (role.equals("*") || request.isUserInRole(role))) {
+        if (mayChange(request)) {
             return null;
         }
-        boolean isDirect = !forwardsHeaders && isDirect(request);
-        if (local && isDirect) {
-            return null;
+        if (!readOnlyRole.isEmpty() && hasRole(request, readOnlyRole)) {
+            return READS.contains(request.getMethod())
+                    ? null
+                    : "Your user may only read; changes need the role " + role;
         }
-        String login = isLoggedIn
+        String login = request.getUserPrincipal() != null
                 ? "Your user lacks the role %s; grant it, or set dispatch.web.role to another one".formatted(role)
                 : "Log in to the application" + (role.equals("*") ? "" : " as a user with the role " + role);
-        if (isDirect) {
+        if (!forwardsHeaders && isDirect(request)) {
             return login + ". Or add dispatch.web.local=true to open the console to this machine";
         }
         return local ? login + ". dispatch.web.local does not apply to other machines or behind a proxy" : login;
+    }
+
+    boolean mayChange(HttpServletRequest request) throws IOException {
+        return hasRole(request, role) || (local && !forwardsHeaders && isDirect(request));
+    }
+
+    private static boolean hasRole(HttpServletRequest request, String needed) {
+        return request.getUserPrincipal() != null && (needed.equals("*") || request.isUserInRole(needed));
     }
 
     /** Whether a request comes from this machine, without a sign of a proxy. A proxy can hide all signs. */

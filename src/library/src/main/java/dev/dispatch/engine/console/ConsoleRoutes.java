@@ -141,6 +141,7 @@ public record ConsoleRoutes(
         String page = new ClassPathResource("dispatch/workers/index.html")
                 .getContentAsString(UTF_8)
                 .replace("{base}", "../".repeat(StringUtils.countOccurrencesOf(path, "/") - 1) + root.substring(1))
+                .replace("{access}", access.mayChange(request.servletRequest()) ? "full" : "read-only")
                 .replace("{csrfHeader}", csrf(request, "headerName"))
                 .replace("{csrfToken}", csrf(request, "token"))
                 .replace("{application}", HtmlUtils.htmlEscape(application));

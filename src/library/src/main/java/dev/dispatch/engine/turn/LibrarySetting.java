@@ -18,11 +18,20 @@ public record LibrarySetting<T>(String name, Class<T> type, T byDefault) {
     public static final LibrarySetting<Boolean> WEB_ENABLED = flag("dispatch.web.enabled", true);
     public static final LibrarySetting<String> WEB_PATH = text("dispatch.web.path", "/dispatch");
     public static final LibrarySetting<String> WEB_ROLE = text("dispatch.web.role", "DISPATCH");
+    public static final LibrarySetting<String> WEB_READ_ONLY_ROLE = text("dispatch.web.read-only-role", "");
     public static final LibrarySetting<Boolean> WEB_LOCAL = flag("dispatch.web.local", false);
     public static final LibrarySetting<String> WEB_TRACE_URL = text("dispatch.web.trace-url", "");
 
-    public static final List<LibrarySetting<?>> ALL =
-            List.of(ENABLED, CALLER_ONLY, RECURRING_KIND, WEB_ENABLED, WEB_PATH, WEB_ROLE, WEB_LOCAL, WEB_TRACE_URL);
+    public static final List<LibrarySetting<?>> ALL = List.of(
+            ENABLED,
+            CALLER_ONLY,
+            RECURRING_KIND,
+            WEB_ENABLED,
+            WEB_PATH,
+            WEB_ROLE,
+            WEB_READ_ONLY_ROLE,
+            WEB_LOCAL,
+            WEB_TRACE_URL);
 
     private static LibrarySetting<Boolean> flag(String name, boolean byDefault) {
         return new LibrarySetting<>(name, Boolean.class, byDefault);

@@ -74,6 +74,47 @@ class ConsoleAccessTests {
         assertThat(refusal(request -> {}, "dispatch.web.role=*")).contains("Log in");
     }
 
+    @Test
+    void readOnlyRoleAdmitsOnlyItsUsers() {
+        String setting = "dispatch.web.read-only-role=";
+
+        assertThat(refusal(user("SUPPORT"))).contains("lacks the role DISPATCH");
+        assertThat(refusal(user("SUPPORT"), setting + "SUPPORT")).isEmpty();
+        assertThat(refusal(user("CUSTOMER"), setting + "SUPPORT")).contains("lacks the role DISPATCH");
+        assertThat(refusal(user("CUSTOMER"), setting + "*")).isEmpty();
+        assertThat(refusal(request -> {}, setting + "*")).contains("Log in");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "POST, instances/1/drain",
+        "POST, kinds/mails/pause",
+        "POST, kinds/mails/dead-letters/discard",
+        "POST, kinds/mails/messages/retry",
+        "POST, workers/mails/terminate",
+        "POST, workers/mails/edit",
+        "DELETE, workers/mails",
+        "DELETE, workers/mails/Ada"
+    })
+    void readOnlyRoleMayChangeNothing(String method, String path) {
+        Consumer<MockHttpServletRequest> change = user("SUPPORT").andThen(request -> {
+            request.setMethod(method);
+            request.setRequestURI("/dispatch/api/" + path);
+        });
+
+        assertThat(refusal(change, "dispatch.web.read-only-role=SUPPORT"))
+                .contains("may only read; changes need the role DISPATCH");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"*", "SUPPORT"})
+    void readOnlyRoleThatWouldRestrictNobodyIsRefused(String role) {
+        new WebApplicationContextRunner()
+                .withUserConfiguration(UnstartedApplication.class)
+                .withPropertyValues("dispatch.web.role=" + role, "dispatch.web.read-only-role=SUPPORT")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("set it to another role"));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "Host, shop.example",

@@ -182,6 +182,33 @@ class ConsoleBrowserTests {
     }
 
     @Test
+    void readOnlyRoleIsOfferedNoChange() {
+        try (var support = DeviceApplication.start(
+                        Wallets.ARGUMENT, "--dispatch.web.role=ADMIN", "--dispatch.web.read-only-role=DISPATCH");
+                Browser browser = Browser.open(DeviceApplication.port(support))) {
+            support.getBean(Wallets.class).isOpen = false;
+            Workers<Wallet> wallets = DeviceApplication.workers(support, "wallets");
+            wallets.send("Ada", new Deposit("first", 1));
+            wallets.send("Ada", new Deposit("second", 1));
+            DeviceApplication.<Device>workers(support, "devices").enlist("Bob", BROKEN);
+            DeviceApplication.logIn(browser, "");
+            browser.awaitText("header", "Read only");
+
+            Map.of(
+                            "/workers/wallets", "2 dead letters",
+                            "/workers/wallets/Ada", "2 dead letters",
+                            "/workers/devices", "Failures by cause")
+                    .forEach((page, text) -> {
+                        browser.show(CONSOLE + page).awaitText("main", text);
+                        assertThat(browser.run("""
+                                return [...document.querySelectorAll("button:not([data-sort], #dismiss), [type=checkbox]")]
+                                  .filter((control) => control.checkVisibility()).map((control) => control.outerHTML);
+                                """)).isEqualTo(List.of());
+                    });
+        }
+    }
+
+    @Test
     void endedWorkerHasGivenUpOnlyIfItsHandlerFinishedIt() {
         Workers<String> parcels = DeviceApplication.workers(application, "parcels");
         parcels.enlist(Map.of("Ada", "signed", "Bob", "anonymous"));
