@@ -51,7 +51,7 @@ export function messageList(list, kindName, name, refresh) {
   const { title, noun, skips } = LISTS[list];
   const path = `kinds/${encodeURIComponent(kindName)}/${list}`;
   const section = $(`#${list}`);
-  let view = { page: 0, search: "" };
+  let view = { page: 0, search: "", body: "" };
   let reveals = location.hash === `#${list}`;
   let debounce, kind;
 
@@ -96,20 +96,20 @@ export function messageList(list, kindName, name, refresh) {
     }
   }
 
-  function show({ content, page, until }, search, showsEmpty) {
+  function show({ content, page, until, problem }, { search, body }, showsEmpty) {
     const total = page.totalElements;
     const lastPage = Math.max(0, Math.min(page.totalPages, MAX_LISTED / PAGE_SIZE) - 1);
     if (page.number > lastPage) return go({ page: lastPage });
-    const description = count(total, noun) + (search && ` of workers matching “${search}”`);
+    const description = count(total, noun) + (search && ` of workers matching “${search}”`) + (body && ` whose JSON contains “${body}”`);
     reconcile($("tbody", section), content.map((message) => ({ name: message.id, message })), (row, { message }) => updateRow(row, message, until));
-    section.hidden = !total && !search && !showsEmpty;
+    section.hidden = !total && !search && !body && !showsEmpty;
     $("table", section).hidden = !total;
-    write($(".note", section), description);
+    write($(".note", section), problem?.message ?? description, problem && "failure");
     for (const button of $$(".all button", section)) {
       button.hidden = total < 2 || (button.value === "retry" && list === "messages");
       write(button, `${capital(button.value)} all ${number(total)}`);
       // With until, the action spares what arrives while the dialog is open
-      bind(button, description, search ? { search, until } : { name, all: true, until });
+      bind(button, description, search || body ? { name, search: search || undefined, body: body || undefined, until } : { name, all: true, until });
     }
     $(".pages", section).hidden = lastPage === 0;
     write($(".pages span", section), `Page ${number(page.number + 1)} of ${number(lastPage + 1)}`);
@@ -126,15 +126,20 @@ export function messageList(list, kindName, name, refresh) {
   section.ariaLabel = title;
   section.classList.toggle("of-worker", Boolean(name));
   write($("h2", section), title);
-  $("input", section).oninput = ({ target }) => {
+  $("input.body", section).hidden = list !== "dead-letters";
+  section.oninput = () => {
+    const typed = (selector) => $(selector, section).value.trim();
     clearTimeout(debounce);
-    debounce = setTimeout(() => go({ search: target.value.trim(), page: 0 }), DEBOUNCE_MILLIS);
+    debounce = setTimeout(() => go({ search: typed("input.worker"), body: typed("input.body"), page: 0 }), DEBOUNCE_MILLIS);
   };
 
   return async (latest, isEmpty) => {
     kind = latest;
-    const { page, search } = view;
-    const answer = isEmpty ? EMPTY : await get(path + queryOf({ name, search, page, size: PAGE_SIZE }));
-    return (showsEmpty) => show(answer, search, showsEmpty);
+    const asked = view;
+    const answer = isEmpty ? EMPTY : await get(path + queryOf({ name, ...asked, size: PAGE_SIZE })).catch((problem) => {
+      if (!asked.body) throw problem;
+      return { ...EMPTY, problem }; // the search needs the store and this version at all instances, but the rest of the page does not
+    });
+    return (showsEmpty) => show(answer, asked, showsEmpty);
   };
 }

@@ -19,7 +19,10 @@ public enum ProtocolFeature {
     CALLS_SKIP_BACKLOG,
 
     /** An instance obeys the pause of a whole kind. */
-    KIND_PAUSE;
+    KIND_PAUSE,
+
+    /** A roster can search the JSON of its dead letters. */
+    DEAD_LETTER_SEARCH;
 
     /** The value of {@link MemberConfig#FEATURES} in this version. */
     static String attribute() {

@@ -62,8 +62,9 @@ public record ConsoleRoutes(
         KindsController kindsApi = new KindsController(kinds);
         WorkersController workers = new WorkersController(kinds, store, instances, traceUrl);
         ActionsController actions = new ActionsController(kinds);
-        MessagesController messages = new MessagesController(kinds);
-        MessageActionsController messageActions = new MessageActionsController(kinds);
+        DeadLetterSearch search = new DeadLetterSearch(instances, store);
+        MessagesController messages = new MessagesController(kinds, search);
+        MessageActionsController messageActions = new MessageActionsController(kinds, search);
         InstancesController instancesApi = new InstancesController(instances, overview);
         PausesController pausesApi = new PausesController(kinds, pauses, instances);
         String api = root + "/api/workers";

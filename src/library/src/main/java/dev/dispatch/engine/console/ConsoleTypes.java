@@ -21,6 +21,8 @@ public final class ConsoleTypes {
                 recordType("dispatch.find-latest-dead-letters", MailQueries.FindLatest.class),
                 recordType("dispatch.latest-dead-letters", MailQueries.Latest.class),
                 recordType("dispatch.dead-letter-key", MailQueries.SortKey.class),
+                recordType("dispatch.search-bodies", MailQueries.SearchBodies.class),
+                recordType("dispatch.message-ids", MailQueries.Ids.class),
                 recordType("dispatch.find-messages", MailQueries.FindMessages.class),
                 recordType("dispatch.find-retriable", MailQueries.FindRetriable.class),
                 recordType("dispatch.messages", MailQueries.Messages.class),

@@ -28,7 +28,7 @@ public record KindLookup(
         Supplier<Map<String, KindClient<?>>> all,
         Predicate<String> hasBean,
         Function<String, Map<Integer, String>> stranded) {
-    private static final int MAX_STATE_TEXT = 200;
+    private static final int MAX_JSON_TEXT = 200;
 
     KindClient<?> of(ServerRequest request) {
         String kind = request.pathVariable("kind");
@@ -60,11 +60,7 @@ public record KindLookup(
         if (status == null && cause == null && state.isEmpty()) {
             return null;
         }
-        Assert.isTrue(state.isEmpty() || !state.isBlank(), "state must not be only spaces");
-        Assert.isTrue(
-                state.length() <= MAX_STATE_TEXT
-                        && StandardCharsets.UTF_8.newEncoder().canEncode(state),
-                "state must be a valid text of at most " + MAX_STATE_TEXT + " characters");
+        checkJsonText("state", state);
         Assert.isTrue(
                 status == null || status.matches("failing|running|overdue|paused|gave-up|has-messages"),
                 "status must be failing, running, overdue, paused, gave-up or has-messages, or ended in a list; not '"
@@ -81,6 +77,15 @@ public record KindLookup(
                 cause == null ? 0 : HexFormat.fromHexDigitsToLong(cause),
                 System.currentTimeMillis(),
                 state);
+    }
+
+    /** Checks a text to search for in JSON. */
+    static void checkJsonText(String parameter, String text) {
+        Assert.isTrue(text.isEmpty() || !text.isBlank(), parameter + " must not be only spaces");
+        Assert.isTrue(
+                text.length() <= MAX_JSON_TEXT
+                        && StandardCharsets.UTF_8.newEncoder().canEncode(text),
+                parameter + " must be a valid text of at most " + MAX_JSON_TEXT + " characters");
     }
 
     /** Formats an id as hexadecimal text, because JavaScript rounds large numbers. */

@@ -20,11 +20,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,16 +35,31 @@ import org.slf4j.LoggerFactory;
  *
  * @param storedBodies finds the bodies that rosters have left to the store
  * @param batchSize how many messages one command may carry
+ * @param only by roster, the ids of the messages that this client sees; null if it sees all
  */
-record MailClient(RosterAccess rosters, Function<List<UUID>, Map<UUID, byte[]>> storedBodies, int batchSize) {
+record MailClient(
+        RosterAccess rosters,
+        Function<List<UUID>, Map<UUID, byte[]>> storedBodies,
+        int batchSize,
+        @Nullable Map<Integer, Set<UUID>> only) {
     private static final long BATCH_BYTES = 4 << 20;
     private static final int MAX_BATCH_SIZE = 500;
     private static final Logger log = LoggerFactory.getLogger(MailClient.class);
 
     MailClient(KindClient<?> kind) {
-        this(kind.rosters(), kind::storedBodies, (int) Math.min(
-                MAX_BATCH_SIZE,
-                1 + BATCH_BYTES / kind.kind().settings().maxState().toBytes()));
+        this(
+                kind.rosters(),
+                kind::storedBodies,
+                (int) Math.min(
+                        MAX_BATCH_SIZE,
+                        1 + BATCH_BYTES / kind.kind().settings().maxState().toBytes()),
+                null);
+    }
+
+    MailClient limitedTo(Map<Integer, Set<UUID>> ids) {
+        Map<Integer, Set<UUID>> some = new HashMap<>(ids);
+        some.values().removeIf(Set::isEmpty); // a selection without ids has all messages
+        return new MailClient(rosters, storedBodies, batchSize, some);
     }
 
     /** {@code latestAt} is when the latest of all selected dead letters became one. */
@@ -53,7 +70,7 @@ record MailClient(RosterAccess rosters, Function<List<UUID>, Map<UUID, byte[]>> 
 
     /** The latest come first. Only the bodies of this page are fetched. */
     DeadLetters deadLetters(MessageSelection selection, int offset, int limit) {
-        Collection<Latest> parts = query(selection, new MailQueries.FindLatest(selection, offset + limit))
+        Collection<Latest> parts = queryVisible(selection, part -> new MailQueries.FindLatest(part, offset + limit))
                 .values();
         List<SortKey> keys = parts.stream()
                 .flatMap(part -> part.keys().stream())
@@ -106,7 +123,8 @@ record MailClient(RosterAccess rosters, Function<List<UUID>, Map<UUID, byte[]>> 
     Outcome retry(MessageSelection selection, Function<String, Optional<NewWorker>> initial, int limit) {
         int selected = 0;
         int retried = 0;
-        for (Map.Entry<Integer, Latest> roster : query(selection, new MailQueries.FindRetriable(selection, limit))
+        for (Map.Entry<Integer, Latest> roster : queryVisible(
+                        selection, part -> new MailQueries.FindRetriable(part, limit))
                 .entrySet()) {
             List<UUID> ids = roster.getValue().keys().stream().map(SortKey::id).toList();
             selected += roster.getValue().total();
@@ -152,8 +170,8 @@ record MailClient(RosterAccess rosters, Function<List<UUID>, Map<UUID, byte[]>> 
         for (Map.Entry<Integer, Recipients> roster : recipients(selection).entrySet()) {
             List<Recipient> all = roster.getValue().all();
             if (!all.isEmpty()) {
-                MessageSelection part =
-                        selection.withNames(all.stream().map(Recipient::name).toList());
+                MessageSelection part = visiblePart(selection, roster.getKey())
+                        .withNames(all.stream().map(Recipient::name).toList());
                 commands.put(
                         roster.getKey(), new MailCommand.Discard(UUID.randomUUID(), part, System.currentTimeMillis()));
                 selected += all.stream().mapToInt(Recipient::messages).sum();
@@ -164,7 +182,23 @@ record MailClient(RosterAccess rosters, Function<List<UUID>, Map<UUID, byte[]>> 
     }
 
     private Map<Integer, Recipients> recipients(MessageSelection selection) {
-        return query(selection, new MailQueries.FindRecipients(selection));
+        return queryVisible(selection, MailQueries.FindRecipients::new);
+    }
+
+    /** Each roster gets only its own ids, so that the requests grow no faster than the matches. */
+    private <R> Map<Integer, R> queryVisible(
+            MessageSelection selection, Function<MessageSelection, RosterQuery<R>> query) {
+        if (only == null) {
+            return query(selection, query.apply(selection));
+        }
+        Map<Integer, R> answers = new HashMap<>();
+        only.keySet()
+                .forEach(key -> answers.putAll(rosters.query(Set.of(key), query.apply(visiblePart(selection, key)))));
+        return answers;
+    }
+
+    private MessageSelection visiblePart(MessageSelection selection, int key) {
+        return only == null ? selection : selection.withIds(Objects.requireNonNull(only.get(key)));
     }
 
     private <R> Map<Integer, R> query(MessageSelection selection, RosterQuery<R> query) {

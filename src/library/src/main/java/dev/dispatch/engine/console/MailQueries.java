@@ -7,13 +7,16 @@ import dev.dispatch.engine.model.value.MessageSelection;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +66,22 @@ final class MailQueries {
             return new Latest(
                     all.size(),
                     all.stream().sorted(SortKey.LATEST_FIRST).limit(limit).toList());
+        }
+    }
+
+    record Ids(Set<UUID> all) {}
+
+    /** Searches those bodies that the roster has not left to the store, in any case. */
+    record SearchBodies(MessageSelection selection, String text) implements RosterQuery<Ids> {
+        @Override
+        public Ids run(Roster roster) {
+            Pattern pattern = Pattern.compile(text, Pattern.LITERAL | Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
+            return new Ids(mailOf(roster)
+                    .select(selection)
+                    .filter(each -> pattern.matcher(new String(each.message().body(), StandardCharsets.UTF_8))
+                            .find())
+                    .map(Envelope::id)
+                    .collect(Collectors.toSet()));
         }
     }
 

@@ -28,19 +28,26 @@ import org.springframework.web.servlet.function.ServerResponse;
 import tools.jackson.databind.JsonNode;
 
 /** The API by which people retry and discard waiting messages and dead letters. Each change is logged. */
-record MessageActionsController(KindLookup kinds) {
+record MessageActionsController(KindLookup kinds, DeadLetterSearch search) {
     private static final int MAX_BODY_BYTES = 4_096;
 
     /** The fields that a body may have together, besides {@code until}. */
-    private static final Set<Set<String>> FORMS =
-            Set.of(Set.of("name", "id"), Set.of("name", "all"), Set.of("search"), Set.of("all"));
+    private static final Set<Set<String>> FORMS = Set.of(
+            Set.of("name", "id"),
+            Set.of("name", "all"),
+            Set.of("search"),
+            Set.of("all"),
+            Set.of("body"),
+            Set.of("body", "name"),
+            Set.of("body", "search"));
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     ServerResponse retry(ServerRequest request) throws IOException {
         KindClient<?> client = kinds.of(request);
         WorkerKind<?> kind = client.kind();
-        MessageSelection selection = selection(request);
+        JsonNode body = Http.body(request, MAX_BODY_BYTES);
+        MessageSelection selection = selection(request, body);
         Assert.isTrue(
                 selection.isDead() || !selection.ids().isEmpty(),
                 "Only the first message of a mailbox can be retried; set its id");
@@ -50,11 +57,11 @@ record MessageActionsController(KindLookup kinds) {
                     "This instance has no Receiver bean %s. Retry at an instance that has the bean"
                             .formatted(kind.name()));
         }
-        MailClient mail = new MailClient(client);
+        MailClient mail = search.narrow(client, selection, body.path("body").stringValue(null));
         return audited(
                 request,
                 "retried",
-                selection,
+                describe(request, selection, body),
                 () -> mail.retry(
                         selection,
                         name -> initialWorker(kind, name),
@@ -62,9 +69,11 @@ record MessageActionsController(KindLookup kinds) {
     }
 
     ServerResponse discard(ServerRequest request) throws IOException {
-        MailClient mail = new MailClient(kinds.of(request));
-        MessageSelection selection = selection(request);
-        return audited(request, "discarded", selection, () -> mail.discard(selection));
+        KindClient<?> client = kinds.of(request);
+        JsonNode body = Http.body(request, MAX_BODY_BYTES);
+        MessageSelection selection = selection(request, body);
+        MailClient mail = search.narrow(client, selection, body.path("body").stringValue(null));
+        return audited(request, "discarded", describe(request, selection, body), () -> mail.discard(selection));
     }
 
     /** A name that the application cannot create must not block the retry of the others. */
@@ -77,14 +86,18 @@ record MessageActionsController(KindLookup kinds) {
         }
     }
 
-    private static ServerResponse audited(
-            ServerRequest request, String done, MessageSelection selection, Supplier<MailClient.Outcome> change) {
-        String subject = "the %s of %s: %s%s"
+    private static String describe(ServerRequest request, MessageSelection selection, JsonNode body) {
+        return "the %s of %s: %s%s%s"
                 .formatted(
                         selection.isDead() ? "dead letters" : "messages",
                         request.pathVariable("kind"),
                         AuditLog.describe(selection.workers()),
-                        selection.ids().isEmpty() ? "" : " " + selection.ids());
+                        selection.ids().isEmpty() ? "" : " " + selection.ids(),
+                        body.has("body") ? " with a given text in their JSON" : "");
+    }
+
+    private static ServerResponse audited(
+            ServerRequest request, String done, String subject, Supplier<MailClient.Outcome> change) {
         try {
             MailClient.Outcome outcome = change.get();
             AuditLog.log(request, "%s %d of %s".formatted(done, outcome.messages(), subject));
@@ -95,15 +108,15 @@ record MessageActionsController(KindLookup kinds) {
         }
     }
 
-    private static MessageSelection selection(ServerRequest request) throws IOException {
+    private static MessageSelection selection(ServerRequest request, JsonNode body) {
         Http.parameters(request);
-        JsonNode body = Http.body(request, MAX_BODY_BYTES);
         String search = PageRequest.search(body.path("search").stringValue(""));
         Assert.isTrue(
                 hasKnownForm(body) && body.has("search") != search.isEmpty(),
-                "The body must be one of {\"name\": \"…\", \"id\": \"…\"}, {\"name\": \"…\", \"all\": true}, {\"search\": \"…\"} and {\"all\": true}; each can have until");
+                "The body must be one of {\"name\": \"…\", \"id\": \"…\"}, {\"name\": \"…\", \"all\": true}, {\"search\": \"…\"} and {\"all\": true}; each can have until. For dead letters, \"body\": \"…\" can narrow a search, or replace all");
         boolean isDead = request.pathVariable("list").equals("dead-letters");
         Assert.isTrue(isDead || body.has("name"), "The body must have the name of the worker whose messages wait");
+        Assert.isTrue(isDead || !body.has("body"), "Only the JSON of dead letters can be searched");
         return new MessageSelection(
                 isDead,
                 body.has("name")

@@ -20,7 +20,7 @@ import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 
 /** The API that lists the mailbox of a worker, and the dead letters of a worker or a kind. */
-record MessagesController(KindLookup kinds) {
+record MessagesController(KindLookup kinds, DeadLetterSearch search) {
     /** Each roster sends the sort keys of all pages up to the requested one, so the depth has a limit. */
     private static final int MAX_DEAD_LETTERS = 10_000;
 
@@ -55,19 +55,21 @@ record MessagesController(KindLookup kinds) {
 
     ServerResponse deadLetters(ServerRequest request) {
         KindClient<?> kind = kinds.of(request);
-        Map<String, String> parameters = Http.parameters(request, "name", "page", "search", "size");
+        Map<String, String> parameters = Http.parameters(request, "body", "name", "page", "search", "size");
         PageRequest page = page(parameters);
         String name = parameters.get("name");
         Assert.isTrue(name == null || !parameters.containsKey("search"), "Set name or search, but not both");
         int offset = page.page() * page.size();
         Assert.isTrue(
                 offset < MAX_DEAD_LETTERS,
-                "Only the latest " + MAX_DEAD_LETTERS + " dead letters are listed. Find others by name or search");
+                "Only the latest " + MAX_DEAD_LETTERS
+                        + " dead letters are listed. Find others by name, search or body");
         WorkerSelection workers = name == null
                 ? WorkerSelection.matching(page.search())
                 : WorkerSelection.named(List.of(WorkerName.withSpaces(name)));
+        MessageSelection selection = MessageSelection.deadLetters(workers);
         MailClient.DeadLetters found =
-                new MailClient(kind).deadLetters(MessageSelection.deadLetters(workers), offset, page.size());
+                search.narrow(kind, selection, parameters.get("body")).deadLetters(selection, offset, page.size());
         List<MessageResource> content = found.page().stream()
                 .map(each -> MessageResource.of(each, Status.DEAD))
                 .toList();

@@ -10,10 +10,13 @@ import dev.dispatch.grid.sql.Upsert;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -108,6 +111,22 @@ final class MessageTable {
                 (row, index) -> new RemovedMessage(row.getString("name"), readId(row)),
                 roster.kind(),
                 roster.key()));
+    }
+
+    /** See {@link StoreReader#searchDeadLetters}. */
+    static Map<Integer, Set<UUID>> searchDeadLetters(Database database, String kind, String text) {
+        List<Object> values = new ArrayList<>(List.of(kind, LOST_BODY));
+        String select =
+                "SELECT roster, id FROM dispatch_messages WHERE kind = ? AND status IN ('DEAD', 'UNCHECKED') AND body <> ? AND "
+                        + WorkerQueries.contains("body", text, values);
+        return database.query(jdbc -> {
+            Map<Integer, Set<UUID>> ids = new HashMap<>();
+            JdbcClient.create(jdbc).sql(select).params(values).query(row -> {
+                ids.computeIfAbsent(row.getInt("roster"), any -> new HashSet<>())
+                        .add(readId(row));
+            });
+            return ids;
+        });
     }
 
     /** See {@link StoreReader#findBodies}. */

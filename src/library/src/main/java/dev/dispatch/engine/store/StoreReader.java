@@ -12,6 +12,7 @@ import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -72,6 +73,13 @@ public final class StoreReader {
     /** The bodies of those messages that the store has. Fails as {@link #findEnded} does. */
     public Map<UUID, byte[]> findBodies(List<UUID> messages) {
         return messages.isEmpty() ? Map.of() : lookUp(lookups, () -> MessageTable.findBodies(database, messages));
+    }
+
+    /** By roster, the ids of the dead letters whose JSON contains a text in any case. Fails as {@link #findEnded} does. */
+    public Map<Integer, Set<UUID>> searchDeadLetters(String kind, String text) {
+        return text.contains("\0")
+                ? Map.of()
+                : lookUp(lookups, () -> MessageTable.searchDeadLetters(database, kind, text));
     }
 
     /** Whether no valid name can contain this text. A database may refuse such a text as a parameter. */

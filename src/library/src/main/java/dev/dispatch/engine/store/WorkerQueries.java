@@ -62,7 +62,7 @@ final class WorkerQueries {
     Roster.Slice listEnded(String kind, String search, long since, int page, int size) {
         List<Object> values = new ArrayList<>(List.of(kind, since));
         String names = "SELECT ended_at, name FROM dispatch_workers WHERE kind = ? AND ended_at >= ?"
-                + (search.isEmpty() ? "" : " AND " + nameContains(search, values))
+                + (search.isEmpty() ? "" : " AND " + contains("name", search, values))
                 + latestEndFirst(database.dialect())
                 + database.dialect().limit(MAX_COUNTED);
         return database.query(jdbc -> {
@@ -75,15 +75,15 @@ final class WorkerQueries {
     }
 
     /** Returns a condition, and adds its parameters. Here, {@code LOWER} of PostgreSQL and SQLite knows only ASCII. */
-    private static String nameContains(String search, List<Object> values) {
-        String name = "name";
+    static String contains(String column, String search, List<Object> values) {
+        String text = column;
         int[] letters = search.codePoints()
                 .flatMap(letter -> IntStream.of(letter, Character.toUpperCase(letter)))
                 .filter(letter -> letter > 0x7f && letter != fold(letter))
                 .distinct()
                 .toArray();
         for (int letter : letters) {
-            name = "REPLACE(" + name + ", ?, ?)";
+            text = "REPLACE(" + text + ", ?, ?)";
             values.add(Character.toString(letter));
             values.add(Character.toString(fold(letter)));
         }
@@ -92,7 +92,7 @@ final class WorkerQueries {
                 .mapToObj(Character::toString)
                 .collect(Collectors.joining());
         values.add("%" + part.replaceAll("[%_!]", "!$0") + "%");
-        return "LOWER(" + name + ") LIKE ? ESCAPE '!'";
+        return "LOWER(" + text + ") LIKE ? ESCAPE '!'";
     }
 
     private static int fold(int letter) {

@@ -209,6 +209,32 @@ class ConsoleBrowserTests {
     }
 
     @Test
+    void searchOfMessagesDiscardsOnlyWhatItLists() {
+        Wallets bank = application.getBean(Wallets.class);
+        Workers<Wallet> wallets = DeviceApplication.workers(application, "wallets");
+        bank.isOpen = false;
+        try (Browser browser = open("/workers/wallets/Zed")) {
+            Stream.of("<b>S71</b> start", "<b>S71</b> end", "S72")
+                    .forEach(note -> wallets.send("Zed", new Deposit(note, 1)));
+            browser.awaitText("#dead-letters .note", "3 dead letters");
+
+            browser.find("#dead-letters input.body").sendKeys("<b>s71");
+            browser.awaitText("#dead-letters .note", "2 dead letters whose JSON contains “<b>s71”");
+            assertFitsAPhone(browser);
+            browser.click("#dead-letters .all [value=discard]");
+            browser.click("#confirm");
+            browser.awaitText("#outcome", "Discarded 2 dead letters.");
+
+            browser.show(CONSOLE + "/workers/wallets/Zed").awaitText("#dead-letters .note", "1 dead letter");
+            browser.click("#dead-letters tbody [value=discard]");
+            browser.click("#confirm");
+            browser.awaitText("#outcome", "Discarded 1 dead letter.");
+        } finally {
+            bank.isOpen = true;
+        }
+    }
+
+    @Test
     void endedWorkerHasGivenUpOnlyIfItsHandlerFinishedIt() {
         Workers<String> parcels = DeviceApplication.workers(application, "parcels");
         parcels.enlist(Map.of("Ada", "signed", "Bob", "anonymous"));

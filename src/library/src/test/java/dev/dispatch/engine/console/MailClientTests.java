@@ -26,7 +26,7 @@ class MailClientTests {
     private static final int LIMIT = 10;
 
     private final WorkerRoster roster = new WorkerRoster();
-    private final MailClient client = new MailClient(new RepeatingAccess(), ids -> Map.of(), 3);
+    private final MailClient client = new MailClient(new RepeatingAccess(), ids -> Map.of(), 3, null);
     private Runnable betweenCopies = () -> {};
 
     @Test

@@ -121,6 +121,28 @@ class MessagesApiTests {
     }
 
     @Test
+    void searchOfTheJsonListsRetriesAndDiscardsOnlyItsMatches(CapturedOutput log) {
+        reject("Ada", "S71-start", "S72-start");
+        reject("Bob", "s71-end", "S73-end");
+        bank.isOpen = true;
+
+        assertThat(values(DEAD + "?body=S71", "idempotencyKey")).containsExactly("s71-end", "S71-start");
+        assertThat(values(DEAD + "?body=S71&name=Ada", "idempotencyKey")).containsExactly("S71-start");
+        assertThat(values(DEAD + "?body=S7_", "id")).isEmpty();
+        assertChanges(DEAD + "/discard", Map.of("body", "S99"), 0, 0);
+        assertThat(post(DEAD + "/discard", Map.of("body", ""))).hasStatus(400);
+        assertThat(post(MAILBOX + "/discard", Map.of("name", "Ada", "body", "S71")))
+                .hasStatus(400);
+
+        assertChanges(DEAD + "/retry", Map.of("search", "Bo", "body", "S71"), 1, 0);
+        assertChanges(DEAD + "/discard", Map.of("body", "\"note\":\"S71"), 1, 0);
+
+        awaitNotes("Bob", "s71-end");
+        assertThat(values(DEAD, "idempotencyKey")).containsExactly("S73-end", "S72-start");
+        assertThat(log).contains("discarded 1 of the dead letters of wallets: all with a given text");
+    }
+
+    @Test
     void repeatedRequestSparesALetterThatHasDiedAgain() {
         reject("Cid", "a");
         String until = get(DEAD).get("until").stringValue();

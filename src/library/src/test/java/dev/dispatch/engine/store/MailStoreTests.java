@@ -124,6 +124,26 @@ class MailStoreTests {
     }
 
     @Test
+    void searchFindsTheTextOfDeadLettersInAnyCase() {
+        Envelope dead = withJson("{\"rider\":\"ZOË\",\"share\":\"5%\\\\_\"}").dead("No", 6);
+        Envelope other = withJson("{\"rider\":\"Zoe\",\"share\":\"50\"}").dead("No", 6);
+        save(SITES, messages(List.of(dead, other, withJson("{\"rider\":\"ZOË\"}"))), "Ada");
+
+        for (String text : List.of("\"rider\":\"zoë\"", "5%", "\\_")) {
+            assertThat(MessageTable.searchDeadLetters(table.database(), SITES.kind(), text))
+                    .isEqualTo(Map.of(SITES.key(), Set.of(dead.id())));
+        }
+        assertThat(MessageTable.searchDeadLetters(table.database(), "other", "rider"))
+                .isEmpty();
+    }
+
+    private static Envelope withJson(String json) {
+        Message message = new Message(
+                UUID.randomUUID(), "Ada", "Ride", json.getBytes(StandardCharsets.UTF_8), null, 3, null, null);
+        return new Envelope(message, 1, Envelope.Status.WAITING, 4);
+    }
+
+    @Test
     void repairKeepsTheStoredBodyOfADeadLetter() {
         List<Envelope> sent = waiting("Ada", 1, 3);
         save(SITES, messages(sent.subList(0, 1)), "Ada");

@@ -1,0 +1,53 @@
+package dev.dispatch.engine.console;
+
+import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.model.value.MessageSelection;
+import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.member.ProtocolFeature;
+import dev.dispatch.grid.registry.RosterAccess;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.util.Assert;
+import org.springframework.web.server.ResponseStatusException;
+
+/**
+ * Resolves a search of the JSON of dead letters to their ids. No command carries the text, because a roster of an
+ * earlier version would ignore it, and discard all dead letters.
+ */
+record DeadLetterSearch(Supplier<Instances> instances, Supplier<Optional<WorkerStore>> store) {
+
+    /** Returns a client that sees only the dead letters whose JSON contains the text, or all if the text is null. */
+    MailClient narrow(KindClient<?> kind, MessageSelection selection, @Nullable String text) {
+        if (text == null) {
+            return new MailClient(kind);
+        }
+        Assert.isTrue(!text.isEmpty(), "body must not be empty");
+        KindLookup.checkJsonText("body", text);
+        if (!instances.get().allKnow(ProtocolFeature.DEAD_LETTER_SEARCH)) {
+            throw new ResponseStatusException(
+                    HttpStatus.CONFLICT,
+                    "An instance of an earlier version of Dispatch cannot search messages. Search again after the deploy");
+        }
+        Map<Integer, Set<UUID>> matches = new HashMap<>();
+        BiConsumer<Integer, Set<UUID>> add = (key, ids) ->
+                matches.computeIfAbsent(key, any -> new HashSet<>()).addAll(ids);
+        // The rosters first, because a body can move from there to the store meanwhile
+        RosterAccess rosters = kind.rosters();
+        rosters.query(rosters.keys(), new MailQueries.SearchBodies(selection, text))
+                .forEach((key, ids) -> add.accept(key, ids.all()));
+        store.get()
+                .ifPresent(opened -> opened.reader()
+                        .searchDeadLetters(kind.kind().name(), text)
+                        .forEach(add));
+        return new MailClient(kind).limitedTo(matches);
+    }
+}
