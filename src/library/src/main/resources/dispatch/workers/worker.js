@@ -96,7 +96,8 @@ function showAttempts(attempts) {
   $("#attempts").hidden = !attempts.length;
   $("#attempts").classList.toggle("untraced", !attempts.some((attempt) => attempt.traceId));
   reconcile($("#attempts tbody"), attempts.map((each, index) => ({ ...each, name: String(index) })), (row, attempt) => {
-    const { at, outcome, durationMillis, host, traceId, traceUrl } = attempt;
+    const { at, durationMillis, host, traceId, traceUrl } = attempt;
+    const outcome = attempt.rejected ? "rejected" : attempt.outcome;
     write($(".when", row), time(at));
     write($(".badge", row), capital(outcome), TONES[outcome]);
     write($(".took", row), outcome === "lost" ? "" : duration(durationMillis));

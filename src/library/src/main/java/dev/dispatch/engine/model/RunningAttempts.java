@@ -79,7 +79,8 @@ final class RunningAttempts {
         if (entry == null || !result.belongsTo(entry.attempt())) {
             return;
         }
-        if (result.outcome() != TurnResult.Outcome.POSTPONED) {
+        // Released replicas count a rejection as a failure. That is harmless, because only the charts read the counts
+        if (result.outcome() != TurnResult.Outcome.POSTPONED && !(entry.isReceiving() && result.isRejection())) {
             statistics.recordResult(result, now);
         }
         if (result.outcome() == TurnResult.Outcome.OUT_OF_MEMORY) {

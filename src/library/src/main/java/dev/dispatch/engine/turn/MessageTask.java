@@ -178,7 +178,7 @@ final class MessageTask<S> implements TurnTask<S> {
         int maxAttempts = message.caller() != null
                 ? 1
                 : Objects.requireNonNullElse(kind.settings().maxAttempts(), DEFAULT_MAX_ATTEMPTS);
-        String rejection = Rejections.describe(failure.causes());
+        String rejection = failure.causes().rejection();
         if (failedAttempts() >= maxAttempts - 1 || rejection != null) {
             return new Ending(Outcome.GAVE_UP, entry, now, Objects.requireNonNullElse(rejection, failure.text()));
         }

@@ -329,7 +329,7 @@ final class RunningTurn<S> implements Turn {
         if (failedWith == null) {
             return result().isFailure() || result().outcome() == Outcome.POSTPONED;
         }
-        boolean isIntended = requests.retryDelay != null || (isMessage() && Rejections.describe(failedWith) != null);
+        boolean isIntended = requests.retryDelay != null || (isMessage() && failedWith.rejection() != null);
         return !isIntended || control.isAborted();
     }
 

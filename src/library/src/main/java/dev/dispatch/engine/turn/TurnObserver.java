@@ -111,7 +111,7 @@ public final class TurnObserver {
             log.log(turn.name(), "waits: " + result.failure());
         } else if (causes != null) {
             // A rejection is no fault of the application. It reaches the caller, or is logged as a dead letter
-            if (!turn.isMessage() || Rejections.describe(causes) == null) {
+            if (!turn.isMessage() || causes.rejection() == null) {
                 log.log(turn.name(), "failed: " + result.failure(), causes);
                 stackTraces.add(causes);
             }

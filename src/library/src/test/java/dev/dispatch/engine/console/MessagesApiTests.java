@@ -1,6 +1,7 @@
 package dev.dispatch.engine.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.DeviceApplication;
@@ -101,6 +102,27 @@ class MessagesApiTests {
         assertChanges(MAILBOX + "/retry", Map.of("name", "Ada", "id", ids.get(1)), 1, 0);
         awaitNotes("Ada", "slow", "last");
         assertThat(values(DEAD, "id")).containsExactly(ids.get(1));
+    }
+
+    @Test
+    void rejectedCallIsNoFailure() {
+        long before = failures();
+
+        assertThatThrownBy(() -> wallets.call("Eve", new Deposit("flaky", 1))).hasMessageContaining("is busy");
+        bank.isOpen = false;
+        assertThatThrownBy(() -> wallets.call("Eve", new Deposit("late", 1))).hasMessageContaining("Refused");
+
+        assertThat(failures()).isEqualTo(before + 1);
+        assertThat(call("workers/wallets/Eve")).bodyJson().isLenientlyEqualTo("""
+                {"failures": 0, "attempts": [
+                  {"outcome": "failed", "rejected": true, "message": "Deposit: MessageRejectedException: Refused late"},
+                  {"outcome": "failed", "rejected": false}]}""");
+    }
+
+    private long failures() {
+        return get("kinds/wallets").get("minutes").findValues("failures").stream()
+                .mapToLong(JsonNode::longValue)
+                .sum();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model.history;
 
+import dev.dispatch.engine.model.mailbox.Rejections;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -120,6 +121,12 @@ public record History(
                 && Objects.equals(message, other.message)
                 && Objects.equals(trace, other.trace)
                 && Objects.equals(earlier, other.earlier);
+    }
+
+    /** Whether the worker has rejected a message. The text of such a line begins with the type of the message. */
+    public boolean isRejection() {
+        String[] typeAndFailure = Objects.toString(message, "").split(" ", 2);
+        return typeAndFailure.length == 2 && Rejections.reasonOf(typeAndFailure[1]) != null;
     }
 
     public static int length(@Nullable History history) {

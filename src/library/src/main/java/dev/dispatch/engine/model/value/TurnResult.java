@@ -2,6 +2,7 @@ package dev.dispatch.engine.model.value;
 
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.mailbox.Rejections;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,11 @@ public record TurnResult(
             case FAILED, OUT_OF_MEMORY, GAVE_UP, SKIPPED -> true;
             case COMPLETED, FINISHED, DUPLICATE, POSTPONED -> false;
         };
+    }
+
+    /** Whether the worker has rejected a message on purpose. Ask only for the result of a message. */
+    public boolean isRejection() {
+        return outcome == Outcome.GAVE_UP && Rejections.reasonOf(failure) != null;
     }
 
     public boolean belongsTo(WorkerEntry.@Nullable Attempt attempt) {

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.turn.observation;
 
+import dev.dispatch.engine.model.mailbox.Rejections;
+import dev.dispatch.worker.MessageRejectedException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A failure and its causes.
@@ -43,6 +46,15 @@ public record CauseChain(List<Throwable> chain) {
 
     public boolean isOutOfMemory() {
         return chain.get(chain.size() - 1) instanceof OutOfMemoryError;
+    }
+
+    /** Describes the {@link MessageRejectedException} in this chain; null if there is none. */
+    public @Nullable String rejection() {
+        return chain.stream()
+                .filter(MessageRejectedException.class::isInstance)
+                .findFirst()
+                .map(cause -> line(Rejections.describe(cause)))
+                .orElse(null);
     }
 
     /** Loggers print causes by recursion, which a very long chain overflows. */
