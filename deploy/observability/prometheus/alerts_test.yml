@@ -370,6 +370,30 @@ tests:
         eval_time: 75m
         exp_alerts: *handled
 
+  - name: calls fail before and after the first scrape, while another kind only rejects calls
+    interval: 1m
+    input_series:
+      - series: dispatch_messages_failed_calls_total{job="shop", kind="accounts"}
+        values: 20x30 21x30
+      - series: dispatch_messages_failed_calls_total{job="shop", kind="orders"}
+        values: 0x60
+      - series: dispatch_messages_attempts_seconds_count{job="shop", kind="orders", outcome="gave_up"}
+        values: 0+50x60
+    alert_rule_test:
+      - alertname: CallsFailing
+        eval_time: 1m
+        exp_alerts: &calls
+          - exp_labels: {job: shop, kind: accounts}
+            exp_annotations:
+              summary: Calls of accounts have failed within the last 15 minutes; the console has the causes
+      - alertname: CallsFailing
+        eval_time: 20m
+      - alertname: CallsFailing
+        eval_time: 33m
+        exp_alerts: *calls
+      - alertname: CallsFailing
+        eval_time: 50m
+
   - name: a store has three short outages
     interval: 5s
     input_series:

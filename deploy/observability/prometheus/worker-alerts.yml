@@ -67,6 +67,14 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the attempts of messages for {{ $labels.kind }} fail"
 
+      - alert: CallsFailing
+        # Nothing retries a call, so one failure is enough. The second line covers new instances, as in RecurringJobGaveUp
+        expr: |
+          sum by (job, kind) (increase(dispatch_messages_failed_calls_total[15m])) > 0
+          or sum by (job, kind) (dispatch_messages_failed_calls_total unless last_over_time(dispatch_messages_failed_calls_total[1d] offset 15m)) > 0
+        annotations:
+          summary: "Calls of {{ $labels.kind }} have failed within the last 15 minutes; the console has the causes"
+
       - alert: MessagesWaiting
         # Includes the messages of paused workers, but not those of a paused kind
         expr: |

@@ -17,6 +17,7 @@ import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
 import dev.dispatch.engine.cluster.protocol.OwnerClocks;
+import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.save.CrashCheck;
@@ -117,7 +118,7 @@ final class RunningKinds {
         this.pauses = pauses;
         this.gates = pools.stream().map(pool -> new PoolGate(pool, clock)).toList();
         member.getUserContext().put(OwnerClocks.KEY, new OwnerClocks(clock, clusterClock));
-        this.delays = new DelaySurvey(member, this::ownDelays);
+        this.delays = new DelaySurvey(member, this::ownDelays, this::ownFailedCalls);
         this.events = engine.getBean(WorkerEvents.class);
         HeapSurvey survey = new HeapSurvey(
                 instances, rosterClients, 1 + properties.cluster().backups(), CurrentTurn::bytesOfAllFollowUps);
@@ -212,6 +213,11 @@ final class RunningKinds {
 
     private List<Delay> ownDelays() {
         return turnLoops().stream().flatMap(loop -> loop.delay().stream()).toList();
+    }
+
+    private List<FailureGroup> ownFailedCalls(String kind) {
+        TurnLoopLifecycle<?> turns = turnRunners().get(kind);
+        return turns == null ? List.of() : turns.loop().failedCalls();
     }
 
     DelaySurvey delays() {

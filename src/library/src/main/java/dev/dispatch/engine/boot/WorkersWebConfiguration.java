@@ -63,7 +63,8 @@ class WorkersWebConfiguration {
                 new KindLookup(
                         engine::clusterKinds,
                         engine.kinds()::containsKey,
-                        kind -> engine.runningKinds().strandedRosters(kind)),
+                        kind -> engine.runningKinds().strandedRosters(kind),
+                        kind -> engine.runningKinds().delays().failedCalls(kind)),
                 engine::store,
                 engine::instances,
                 engine::overview,

@@ -6,15 +6,18 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.grid.member.PeerQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks all instances why their turns wait. Thread-safe. */
+/** Asks all instances why their turns wait, and why their calls have failed. Thread-safe. */
 public final class DelaySurvey {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -24,36 +27,56 @@ public final class DelaySurvey {
 
     private record Delays(List<Delay> all) {}
 
-    private final Cluster cluster;
-    private final PeerQuery<FindDelays, Delays> query;
+    private record FindFailedCalls(String kind) {}
 
-    /** Answers with the delays of this instance from now on. */
-    public DelaySurvey(HazelcastInstance hazelcast, Supplier<List<Delay>> own) {
+    private record FailedCalls(List<FailureGroup> all) {}
+
+    private final Cluster cluster;
+    private final PeerQuery<Record, Record> query;
+
+    /** Answers from now on, with the delays of this instance and with its failed calls of a kind. */
+    public DelaySurvey(
+            HazelcastInstance hazelcast, Supplier<List<Delay>> own, Function<String, List<FailureGroup>> calls) {
         this.cluster = hazelcast.getCluster();
         this.query = new PeerQuery<>(hazelcast, TIMEOUT);
         PeerQuery.answer(hazelcast.getUserContext(), FindDelays.class, question -> new Delays(own.get()));
+        PeerQuery.answer(
+                hazelcast.getUserContext(), FindFailedCalls.class, find -> new FailedCalls(calls.apply(find.kind())));
     }
 
     public static void configure(Config config) {
         PeerQuery.configure(
                 config,
                 recordType("dispatch.find-delays", FindDelays.class),
+                recordType("dispatch.find-failed-calls", FindFailedCalls.class),
+                recordType("dispatch.failed-calls", FailedCalls.class),
                 recordType("dispatch.delays", Delays.class),
                 recordType("dispatch.delay", Delay.class),
                 recordType("dispatch.connection-wait", Delay.ConnectionWait.class));
     }
 
-    /** Leaves out the instances that do not answer within a second, or whose version does not know the question. */
     public List<Delay> read() {
-        List<CompletableFuture<Delays>> answers =
-                cluster.getMembers().stream().map(this::ask).toList();
-        return answers.stream().flatMap(answer -> answer.join().all().stream()).toList();
+        return askAll(new FindDelays(), Delays.class)
+                .flatMap(each -> each.all().stream())
+                .toList();
     }
 
-    private CompletableFuture<Delays> ask(Member member) {
-        return query.ask(member.getUuid(), new FindDelays()).exceptionally(failure -> {
-            log.debug("{} did not report its delays", member, failure);
-            return new Delays(List.of());
+    public List<FailureGroup> failedCalls(String kind) {
+        return FailureGroup.largest(
+                askAll(new FindFailedCalls(kind), FailedCalls.class).flatMap(each -> each.all().stream()));
+    }
+
+    /** Leaves out the instances that do not answer within a second, or whose version does not know the question. */
+    private <A> Stream<A> askAll(Record question, Class<A> type) {
+        List<CompletableFuture<Stream<Record>>> answers =
+                cluster.getMembers().stream().map(each -> ask(each, question)).toList();
+        return answers.stream().flatMap(CompletableFuture::join).map(type::cast);
+    }
+
+    private CompletableFuture<Stream<Record>> ask(Member member, Record question) {
+        return query.ask(member.getUuid(), question).thenApply(Stream::of).exceptionally(failure -> {
+            log.debug("{} did not answer {}", member, question, failure);
+            return Stream.empty();
         });
     }
 }

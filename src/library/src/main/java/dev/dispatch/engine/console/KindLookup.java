@@ -1,10 +1,12 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.grid.roster.WorkerQuery;
 import dev.dispatch.grid.roster.WorkerQuery.Filter.Condition;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
@@ -23,11 +25,13 @@ import org.springframework.web.servlet.function.ServerRequest;
  * @param all the kinds of all instances
  * @param hasBean whether this instance has the Worker bean of a kind
  * @param stranded the rosters of a kind whose owners lack its bean, each with the name of its owner
+ * @param failedCalls the causes of the failed calls of a kind, from all instances
  */
 public record KindLookup(
         Supplier<Map<String, KindClient<?>>> all,
         Predicate<String> hasBean,
-        Function<String, Map<Integer, String>> stranded) {
+        Function<String, Map<Integer, String>> stranded,
+        Function<String, List<FailureGroup>> failedCalls) {
     private static final int MAX_JSON_TEXT = 200;
 
     KindClient<?> of(ServerRequest request) {

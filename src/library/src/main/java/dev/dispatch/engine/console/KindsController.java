@@ -62,7 +62,13 @@ record KindsController(KindLookup kinds) {
         }
     }
 
-    record SurveyResource(List<Activity.Minute> minutes, List<Cause> causes) {
+    record SurveyResource(List<Activity.Minute> minutes, List<Cause> causes, List<FailedCalls> failedCalls) {
+        record FailedCalls(String cause, long calls, String message, String worker, Instant since, Instant lastAt) {
+            FailedCalls(Cause group) {
+                this(group.cause, group.workers, group.message, group.worker, group.since, group.lastAt);
+            }
+        }
+
         record Cause(String cause, long workers, String message, String worker, Instant since, Instant lastAt) {
             Cause(FailureGroup group) {
                 this(
@@ -116,11 +122,16 @@ record KindsController(KindLookup kinds) {
     ServerResponse find(ServerRequest request) {
         Http.parameters(request);
         long now = System.currentTimeMillis();
-        Collection<RosterOverview> rosters = survey(kinds.of(request), now).values();
+        KindClient<?> client = kinds.of(request);
+        Collection<RosterOverview> rosters = survey(client, now).values();
         return Http.json(new SurveyResource(
                 RosterOverview.minutes(rosters, now),
                 RosterOverview.causes(rosters).stream()
                         .map(SurveyResource.Cause::new)
+                        .toList(),
+                kinds.failedCalls().apply(client.kind().name()).stream()
+                        .map(SurveyResource.Cause::new)
+                        .map(SurveyResource.FailedCalls::new)
                         .toList()));
     }
 

@@ -1,18 +1,23 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.KindPause;
+import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.MailCount;
+import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +27,8 @@ final class KindMetrics {
     private static final long LATE_MILLIS = 5_000;
     private static final long WARN_MILLIS = 60_000;
     private static final long WINDOW_MILLIS = 40_000;
+    private static final long KEEP_CAUSE_MILLIS = 3_600_000;
+    private static final int MAX_CAUSES = 20;
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
@@ -34,6 +41,8 @@ final class KindMetrics {
     private final Runnable timeouts;
     private final Runnable skipped;
     private final Runnable handledGiveUps;
+    private final Runnable failedCalls;
+    private volatile List<FailureGroup> causesOfFailedCalls = List.of();
 
     /** Empty unless the kind receives messages. */
     private final Map<TurnResult.Outcome, LongConsumer> messages = new EnumMap<>(TurnResult.Outcome.class);
@@ -75,6 +84,8 @@ final class KindMetrics {
                         "Turns that have used up their attempts, and that a GiveUpHandler has ended here",
                         "kind",
                         this.kind);
+        this.failedCalls = (kind.receives() ? meters : Meters.NONE)
+                .counter("dispatch.messages.failed.calls", "Failed calls here, without rejections", "kind", this.kind);
         if (kind.receives()) {
             for (TurnResult.Outcome outcome : TurnResult.Outcome.values()) {
                 messages.put(outcome, messages(outcome));
@@ -169,6 +180,26 @@ final class KindMetrics {
         resumedAt = now;
         Arrays.fill(windows, 0);
         maxLatenessMillis = 0;
+    }
+
+    /** Counts a delivered result if it fails a call. That leaves no failing worker and no dead letter, so nothing else shows it. */
+    void countIfFailedCall(RunningTurn<?> turn, long now) {
+        Message message = turn.message();
+        TurnResult result = turn.result();
+        boolean isCall = message != null && message.caller() != null;
+        if (isCall && result.outcome() == TurnResult.Outcome.GAVE_UP && !result.isRejection()) {
+            failedCalls.run();
+            FailureGroup call = new FailureGroup(result.cause(), 1, turn.name(), result.failure(), now, now);
+            causesOfFailedCalls = FailureGroup.join(Stream.concat(failedCalls(now), Stream.of(call))).stream()
+                    .sorted(Comparator.comparingLong(FailureGroup::lastAt).reversed())
+                    .limit(MAX_CAUSES)
+                    .toList();
+        }
+    }
+
+    /** The causes that have occurred within the last hour. Each group counts calls instead of workers. Any thread may ask. */
+    Stream<FailureGroup> failedCalls(long now) {
+        return causesOfFailedCalls.stream().filter(each -> now - each.lastAt() < KEEP_CAUSE_MILLIS);
     }
 
     void count(RunningTurn<?> turn, long now) {

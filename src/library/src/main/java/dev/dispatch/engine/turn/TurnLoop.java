@@ -4,6 +4,7 @@ import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.turn.pool.PoolGate;
@@ -335,6 +336,7 @@ public final class TurnLoop<S> {
             if (!turn.hasFailedUnexpectedly() || !phase.excusesFailures()) {
                 long nextTurnAt = turn.result().next().at();
                 link.addResult(turn, phase.isEnding() ? now : rounds.deliveryDeadline(nextTurnAt, now));
+                metrics.countIfFailedCall(turn, now);
             } else if (phase.isEnding()) {
                 link.giveBack(turn); // another instance retries at once
             } else {
@@ -414,6 +416,11 @@ public final class TurnLoop<S> {
     /** Why turns or messages waited here within the last second; empty if none did. */
     public Optional<Delay> delay() {
         return delay;
+    }
+
+    /** See {@link KindMetrics#failedCalls}. */
+    public List<FailureGroup> failedCalls() {
+        return metrics.failedCalls(clock.millis()).toList();
     }
 
     /** Says what may delay due turns; null if nothing is known, or if the delay is intended. */

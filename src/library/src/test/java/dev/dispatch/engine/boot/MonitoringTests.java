@@ -1,5 +1,6 @@
 package dev.dispatch.engine.boot;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.DeviceApplication.Device;
@@ -78,6 +79,9 @@ class MonitoringTests {
         wallets.send("Ada", new Deposit("flaky", 1));
         prometheus.awaitAlert("MessagesFailing");
         prometheus.awaitData("dispatch_messages_oldest_seconds > 0");
+
+        assertThatThrownBy(() -> wallets.call("Eve", new Deposit("flaky", 1))).hasMessageContaining("is busy");
+        prometheus.awaitAlert("CallsFailing");
 
         instances.forEach(instance -> instance.getBean(Wallets.class).isOpen = false);
         wallets.send("Bob", new Deposit("rejected", 1));

@@ -2,6 +2,7 @@ package dev.dispatch.engine.console;
 
 import static dev.dispatch.engine.boot.DeviceApplication.CONSOLE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.DeviceApplication;
@@ -21,6 +22,7 @@ import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Workers;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLConnection;
@@ -33,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -97,11 +100,7 @@ class ConsoleBrowserTests {
 
     @Test
     void consoleDrainsAndResumesAnotherInstance() {
-        String[] sameCluster = Stream.of("dispatch.cluster.name", "dispatch.cluster.members", "spring.main.sources")
-                .map(name -> "--" + name + "=" + application.getEnvironment().getProperty(name))
-                .toArray(String[]::new);
-
-        try (ConfigurableApplicationContext other = DeviceApplication.start(sameCluster);
+        try (ConfigurableApplicationContext other = startAnother();
                 Browser browser = open("")) {
             Instances others = EngineInternals.instances(other);
             String first = "[data-name='"
@@ -514,6 +513,31 @@ class ConsoleBrowserTests {
     }
 
     @Test
+    void kindShowsWhyCallsFailedAtAllInstances() {
+        Workers<Wallet> wallets = DeviceApplication.workers(application, "wallets");
+        AtomicInteger calls = new AtomicInteger();
+        Runnable brokenCall = () -> assertThatThrownBy(
+                        () -> wallets.call("<b>" + calls.incrementAndGet() + "</b>", new Deposit("flaky", 1)))
+                .hasMessageContaining("is busy");
+        brokenCall.run();
+
+        try (ConfigurableApplicationContext other = startAnother();
+                Browser browser = open("/workers/wallets")) {
+            MeterRegistry meters = other.getBean(MeterRegistry.class);
+            await().until(() -> {
+                brokenCall.run();
+                return meters.get("dispatch.messages.failed.calls").counter().count() > 0;
+            });
+
+            browser.awaitText("#failed-calls strong", calls.toString());
+            browser.awaitText("#failed-calls .group", "IllegalStateException: The bank is busy");
+            browser.awaitText("#failed-calls a", "</b>");
+            assertThat(browser.accessibilityProblems("#failed-calls")).isEmpty();
+            assertFitsAPhone(browser);
+        }
+    }
+
+    @Test
     void keyboardReadsTheMinutesOfAChart() {
         enlist("Ada");
         try (Browser browser = open("/workers/devices")) {
@@ -663,6 +687,13 @@ class ConsoleBrowserTests {
         browser.resize(320, 640);
         assertThat(browser.run("return document.documentElement.scrollWidth <= 320"))
                 .isEqualTo(true);
+    }
+
+    private ConfigurableApplicationContext startAnother() {
+        return DeviceApplication.start(Stream.of(
+                        "dispatch.cluster.name", "dispatch.cluster.members", "spring.main.sources")
+                .map(name -> "--" + name + "=" + application.getEnvironment().getProperty(name))
+                .toArray(String[]::new));
     }
 
     private Browser open(String path) {

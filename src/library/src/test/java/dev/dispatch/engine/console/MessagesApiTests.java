@@ -105,7 +105,7 @@ class MessagesApiTests {
     }
 
     @Test
-    void rejectedCallIsNoFailure() {
+    void brokenCallIsAFailureAndRejectedCallIsNone() {
         long before = failures();
 
         assertThatThrownBy(() -> wallets.call("Eve", new Deposit("flaky", 1))).hasMessageContaining("is busy");
@@ -113,6 +113,9 @@ class MessagesApiTests {
         assertThatThrownBy(() -> wallets.call("Eve", new Deposit("late", 1))).hasMessageContaining("Refused");
 
         assertThat(failures()).isEqualTo(before + 1);
+        assertThat(meters.scrape()).contains("dispatch_messages_failed_calls_total{kind=\"wallets\"} 1.0");
+        assertThat(call("kinds/wallets")).bodyJson().isLenientlyEqualTo("""
+                {"failedCalls": [{"calls": 1, "worker": "Eve", "message": "IllegalStateException: The bank is busy"}]}""");
         assertThat(call("workers/wallets/Eve")).bodyJson().isLenientlyEqualTo("""
                 {"failures": 0, "attempts": [
                   {"outcome": "failed", "rejected": true, "message": "Deposit: MessageRejectedException: Refused late"},

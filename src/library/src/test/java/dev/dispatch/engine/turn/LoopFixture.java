@@ -90,6 +90,7 @@ final class LoopFixture {
     Executor threads = Runnable::run;
     List<PoolGate> pools = List.of();
     Permit permit = Permit.ALWAYS;
+    KindMetrics metrics = mock();
 
     @Nullable
     Committer committer;
@@ -162,7 +163,7 @@ final class LoopFixture {
                 task -> threads.execute(task),
                 pools,
                 null,
-                mock(),
+                metrics,
                 error -> {
                     throw new AssertionError(error);
                 },

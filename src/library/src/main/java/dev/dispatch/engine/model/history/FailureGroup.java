@@ -80,7 +80,7 @@ public record FailureGroup(long cause, long workers, String worker, String messa
                 .toList();
     }
 
-    static List<FailureGroup> largest(Stream<FailureGroup> groups) {
+    public static List<FailureGroup> largest(Stream<FailureGroup> groups) {
         return join(groups).stream().limit(MAX_GROUPS).toList();
     }
 
