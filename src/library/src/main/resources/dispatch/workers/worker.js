@@ -64,7 +64,8 @@ function status(kind, worker) {
   if (worker.paused) return ["Paused", "warning"];
   if (kind.isPaused) return ["Kind is paused", "warning"];
   if (hasSkipped(worker)) return ["Last run failed", "failure"];
-  return worker.failures ? ["Failing", "failure"] : ["Active", "success"];
+  if (worker.failures) return ["Failing", "failure"];
+  return worker.nextTurnAt || worker.runningSince || worker.messages ? ["Active", "success"] : ["Idle"];
 }
 
 function showDetails(kind, worker) {
@@ -77,6 +78,7 @@ function showDetails(kind, worker) {
   write($("#schedule"), worker.job?.schedule ?? worker.schedule ?? "");
   showNext($("#receiving"), receiving && worker);
   showNext($("#next-turn"), !ended && (receiving ? { ...worker, runningSince: null } : worker));
+  write($("#why-idle"), worker.whyIdle ?? "");
   write($("#last-outcome"), ...lastOutcome(worker));
   write($("#turns").previousElementSibling, kind.recurring ? "Has taken" : "Completed"); // a job also counts the turns that gave up
   write($("#turns"), count(worker.turns, "turn"));

@@ -6,14 +6,19 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The recipes of {@code docs/library/workers.md}. */
 class RecipeTests {
     private static final Instant START = Instant.parse("2027-01-01T00:00:00Z");
 
     private final List<String> log = new ArrayList<>();
+    private final Scooters scooters = new Scooters();
 
     record Trial(String mail, Instant end, boolean reminded) {}
 
@@ -70,6 +75,79 @@ class RecipeTests {
         alarms.update("Ada", time -> start);
         alarms.pass(Duration.ofDays(1));
         assertThat(turns).containsExactly(start.plusSeconds(10), start);
+    }
+
+    class Scooters {
+        void lock(String ride) {
+            log.add("lock " + ride);
+        }
+
+        void releaseParking(String ride) {
+            log.add("release the parking of " + ride);
+        }
+    }
+
+    record Ride(Instant start, long minutes, Instant idleAt, Instant reservedUntil) {
+        Instant nextMinute() {
+            return start.plusSeconds(60 * minutes);
+        }
+    }
+
+    record RideEnded(Instant at) implements WorkerMessage<Ride> {}
+
+    class RideWorker implements Receiver<Ride, RideEnded> {
+        @Override
+        public Schedule schedule(Ride ride) {
+            return Schedule.at(Collections.min(List.of(ride.nextMinute(), ride.idleAt(), ride.reservedUntil())));
+        }
+
+        @Override
+        public Ride turn(Ride ride, Turn turn) {
+            Predicate<Instant> isDue = time -> !time.isAfter(turn.dueAt());
+            if (isDue.test(ride.idleAt())) {
+                scooters.lock(turn.name());
+            }
+            if (isDue.test(ride.reservedUntil())) {
+                scooters.releaseParking(turn.name());
+            }
+            return new Ride(
+                    ride.start(),
+                    isDue.test(ride.nextMinute()) ? ride.minutes() + 1 : ride.minutes(),
+                    isDue.test(ride.idleAt()) ? Instant.MAX : ride.idleAt(),
+                    isDue.test(ride.reservedUntil()) ? Instant.MAX : ride.reservedUntil());
+        }
+
+        @Override
+        public Ride receive(Ride ride, RideEnded end, Turn turn) {
+            turn.finish();
+            long minutes = Duration.between(ride.start(), end.at()).toMinutes() + 1;
+            return new Ride(ride.start(), minutes, ride.idleAt(), ride.reservedUntil());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60000, 60000", "60000, 62000", "120000, 0", "0.2, 0.7", "59999.5, 60000.5"})
+    void rideMeetsEachDeadlineOnce(double idleMillis, double reservedMillis) {
+        TestWorkers<Ride> rides = new TestWorkers<>(new RideWorker(), Ride.class, START);
+        Instant idleAt = START.plusNanos((long) (idleMillis * 1e6));
+        rides.enlist("S71", new Ride(START, 0, idleAt, START.plusNanos((long) (reservedMillis * 1e6))));
+
+        rides.pass(Duration.ofSeconds(270));
+
+        assertThat(log).containsExactlyInAnyOrder("lock S71", "release the parking of S71");
+        assertThat(rides.find("S71").orElseThrow().state().minutes()).isEqualTo(5);
+    }
+
+    @Test
+    void rideIsChargedByItsEndEvenIfTheMessageArrivesAfterTheNextMinute() {
+        TestWorkers<Ride> rides = new TestWorkers<>(new RideWorker(), Ride.class, START);
+        rides.enlist("S71", new Ride(START, 0, Instant.MAX, Instant.MAX));
+        rides.pass(Duration.ofMillis(60_010));
+        assertThat(rides.find("S71").orElseThrow().state().minutes()).isEqualTo(2);
+
+        Ride ended = rides.call("S71", new RideEnded(START.plusMillis(59_980)));
+
+        assertThat(ended.minutes()).isEqualTo(1);
     }
 
     @Test

@@ -3,7 +3,9 @@ package dev.dispatch.engine.console;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * What the page of a worker shows besides its row in a list.
  *
  * @param schedule in words; null if the worker has ended, or is {@code unreadable}
+ * @param whyIdle why the worker has no next turn; null if it has one, or has no {@code schedule}
  * @param unreadable why the application cannot read or schedule the state
  * @param stateText the state as a string, in which no parser rounds a number
  * @param revision changes with the state
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 record WorkerDetails(
         @JsonUnwrapped WorkerResource summary,
         @Nullable String schedule,
+        @Nullable String whyIdle,
         @Nullable String unreadable,
         String stateText,
         String revision,
@@ -63,16 +67,19 @@ record WorkerDetails(
     static WorkerDetails of(
             WorkerResource summary, WorkerSnapshot worker, KindClient<?> kind, @Nullable String traceUrl) {
         WorkerEntry entry = WorkerEntry.of(worker);
-        String schedule = null;
+        Timing schedule = null;
         String unreadable = null;
         try {
-            schedule = worker.isAlive() ? kind.kind().describeSchedule(worker) : null;
+            schedule = worker.isAlive() ? kind.kind().scheduleOf(worker) : null;
         } catch (RuntimeException e) {
             unreadable = Objects.requireNonNullElseGet(e.getMessage(), e::toString);
         }
         return new WorkerDetails(
                 summary,
-                schedule,
+                schedule == null ? null : schedule.describe(),
+                schedule == null || worker.nextTurnAt() != Roster.NEVER
+                        ? null
+                        : schedule.explainNoTurn(entry.deadline(Roster.NEVER), entry.lastDueAt()),
                 unreadable,
                 new String(entry.state(), StandardCharsets.UTF_8),
                 revision(worker),

@@ -59,7 +59,7 @@ record WorkerResource(
         static Job of(WorkerKind<?> kind, WorkerSnapshot worker) {
             long timeoutMillis = kind.settingsOf(worker.name()).timeout().toMillis();
             try {
-                return new Job(kind.describeSchedule(worker), timeoutMillis);
+                return new Job(kind.scheduleOf(worker).describe(), timeoutMillis);
             } catch (RuntimeException e) {
                 return new Job(Objects.requireNonNullElseGet(e.getMessage(), e::toString), timeoutMillis);
             }

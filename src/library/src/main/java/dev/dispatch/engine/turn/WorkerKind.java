@@ -177,9 +177,9 @@ public record WorkerKind<S>(
         return (Timing) TIMING.get(schedule);
     }
 
-    /** The schedule of a worker in words. Throws what the codec or the application throws. */
-    public String describeSchedule(WorkerSnapshot living) {
-        return timing(codec.read(WorkerEntry.of(living).state()).state()).describe();
+    /** The schedule of a worker. Throws what the codec or the application throws. */
+    public Timing scheduleOf(WorkerSnapshot living) {
+        return timing(codec.read(WorkerEntry.of(living).state()).state());
     }
 
     /** Throws an {@link UnreadableStateException} if the state does not fit its type. */

@@ -19,8 +19,10 @@ import dev.dispatch.testing.NeedsBrowser;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Kind;
+import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -31,6 +33,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -77,6 +80,20 @@ class ConsoleBrowserTests {
             Assert.state(!state.equals("anonymous"), "The sender is unknown");
             turn.finish();
             return "returned";
+        }
+    }
+
+    /** Each turn removes only the first deadline, so the worker stops at two equal ones. */
+    @Kind("alarms")
+    static class Alarms implements Worker<List<Instant>> {
+        @Override
+        public List<Instant> turn(List<Instant> times, Turn turn) {
+            return List.copyOf(times.subList(1, times.size()));
+        }
+
+        @Override
+        public Schedule schedule(List<Instant> times) {
+            return Schedule.at(times.get(0));
         }
     }
 
@@ -534,6 +551,25 @@ class ConsoleBrowserTests {
             browser.awaitText("#failed-calls a", "</b>");
             assertThat(browser.accessibilityProblems("#failed-calls")).isEmpty();
             assertFitsAPhone(browser);
+        }
+    }
+
+    @Test
+    void idleWorkerSaysWhyItHasNoNextTurn() {
+        try (var clock = DeviceApplication.start("--spring.main.sources=" + Alarms.class.getName());
+                Browser browser = Browser.open(DeviceApplication.port(clock))) {
+            Workers<List<Instant>> alarms = DeviceApplication.workers(clock, "alarms");
+            Instant time = Instant.parse("2020-01-01T09:00:00Z");
+            alarms.enlist("Ada", List.of(time, time, time.plusSeconds(2)));
+
+            DeviceApplication.logIn(browser, "/workers/alarms/Ada");
+            browser.awaitText("#why-idle", "returns %s, and its last turn was due at %s".formatted(time, time));
+            browser.awaitText("#status", "Idle");
+            assertFitsAPhone(browser);
+
+            alarms.put("Ada", List.of(Instant.parse("2999-01-01T09:00:00Z")));
+            browser.awaitText("#status", "Active");
+            assertThat(browser.shows("#why-idle")).isFalse();
         }
     }
 

@@ -49,6 +49,12 @@ public final class At extends Timing {
     }
 
     @Override
+    String explainEnd(long lastDueAt) {
+        return "Its schedule returns %s, and its last turn was due at %s. After a turn, only a later time gives another turn."
+                .formatted(Instant.ofEpochMilli(time), Instant.ofEpochMilli(lastDueAt));
+    }
+
+    @Override
     long first(long now, double spread) {
         return time;
     }

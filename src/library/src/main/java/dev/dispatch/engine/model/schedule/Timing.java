@@ -37,6 +37,19 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
     /** The schedule in words, such as "Every 5 minutes". */
     public abstract String describe();
 
+    /** Says in words why a worker with this schedule has no next turn. {@code none} is its present deadline. */
+    public final String explainNoTurn(Deadline none, long lastDueAt) {
+        if (!isScheduleOf(none)) {
+            return "Its schedule has changed without a change of its state, for example by a deploy. An update applies it.";
+        }
+        return none.isPlanned() ? explainEnd(lastDueAt) : "It has postponed its next turn for ever, with turn.next.";
+    }
+
+    /** Says why this schedule itself gives no next turn. */
+    String explainEnd(long lastDueAt) {
+        return "Its schedule gives no next turn.";
+    }
+
     /** The first turn of a new worker. */
     abstract long first(long now, double spread);
 
