@@ -13,6 +13,8 @@ final class RosterForecast {
     /** The earliest deadline that the roster has announced since the last exchange began. An announcement can overtake the answer. */
     private long announcedAt = Roster.NEVER;
 
+    private long oldestAnnouncedAt = Roster.NEVER;
+
     /** Since when the oldest due turn has waited in the roster, as the last answer said. */
     private long waitingSince = Roster.NEVER;
 
@@ -26,6 +28,11 @@ final class RosterForecast {
 
     long nextTurnAt() {
         return nextTurnAt;
+    }
+
+    /** Orders the rosters. Unlike {@link #nextTurnAt}, it keeps an announced time that is past, so that urgent work goes first. */
+    long oldestDeadline() {
+        return Math.min(nextTurnAt, oldestAnnouncedAt);
     }
 
     /** See {@link Exchange.Answer#nextCallAt}. */
@@ -42,7 +49,8 @@ final class RosterForecast {
         return nextTurnAt <= Math.max(time, lastExtraRoundAt);
     }
 
-    void planExtraRound(long time) {
+    void planExtraRound(long time, long forDeadline) {
+        oldestAnnouncedAt = Math.min(oldestAnnouncedAt, forDeadline);
         nextExtraRoundAt = Math.min(nextExtraRoundAt, time);
     }
 
@@ -81,6 +89,7 @@ final class RosterForecast {
     }
 
     void onExchangeSent() {
+        oldestAnnouncedAt = Roster.NEVER;
         announcedAt = Roster.NEVER;
     }
 

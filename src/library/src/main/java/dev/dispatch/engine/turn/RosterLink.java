@@ -71,8 +71,8 @@ final class RosterLink {
         }
     }
 
-    long nextTurnAt() {
-        return forecast.nextTurnAt();
+    long oldestDeadline() {
+        return forecast.oldestDeadline();
     }
 
     boolean hasDueTurns(long time) {
@@ -103,7 +103,7 @@ final class RosterLink {
     long nextExchangeAfter(long time) {
         return inFlight != null
                 ? Roster.NEVER
-                : Math.min(deliverAt, isOwn && !hasDueTurns(time) ? nextTurnAt() : Roster.NEVER);
+                : Math.min(deliverAt, isOwn && !hasDueTurns(time) ? forecast.nextTurnAt() : Roster.NEVER);
     }
 
     /** Whether no attempt is open, and the roster knows how each one has ended. */
@@ -301,16 +301,16 @@ final class RosterLink {
     }
 
     /** Notes a deadline that the roster has announced after an exchange. If a newer exchange has begun, its answer brings that deadline. */
-    void onAnnouncement(long tokenOfExchange, long dueAt, long extraRoundAt) {
-        forecast.planExtraRound(extraRoundAt);
+    void onAnnouncement(long tokenOfExchange, long dueAt, long now, long extraRoundAt) {
+        forecast.planExtraRound(extraRoundAt, dueAt);
         if (tokenOfExchange == latestToken) {
-            forecast.expectTurnAt(dueAt);
+            forecast.expectTurnAt(Math.max(dueAt, now)); // or a flood of past deadlines would bypass the rounds
         }
     }
 
     /** Notes that the roster has a message or news. Without capacity for the message, the next round fetches the news. */
     void onExchangeNeeded(long tokenOfExchange, long now) {
-        onAnnouncement(tokenOfExchange, now, now);
+        onAnnouncement(tokenOfExchange, now, now, now);
         if (tokenOfExchange == latestToken) {
             deliverAt = Math.min(deliverAt, now);
         }

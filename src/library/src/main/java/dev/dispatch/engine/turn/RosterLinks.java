@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * move. Only the thread of the {@link TurnLoop} calls it, except for {@link #invalidate}.
  */
 final class RosterLinks {
-    private static final Comparator<RosterLink> BY_DEADLINE = Comparator.comparingLong(RosterLink::nextTurnAt);
+    private static final Comparator<RosterLink> BY_DEADLINE = Comparator.comparingLong(RosterLink::oldestDeadline);
 
     private final Map<Integer, RosterLink> byKey = new HashMap<>();
     private final KindRosters rosters;

@@ -358,8 +358,7 @@ public final class TurnLoop<S> {
             public void dueAt(long time) {
                 events.execute(() -> {
                     long now = clock.millis();
-                    long dueAt = Math.max(time, now);
-                    link.onAnnouncement(tokenOfExchange, dueAt, rounds.planExtraRound(dueAt, now));
+                    link.onAnnouncement(tokenOfExchange, time, now, rounds.planExtraRound(Math.max(time, now), now));
                 });
             }
 

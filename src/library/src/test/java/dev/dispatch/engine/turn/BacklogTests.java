@@ -8,6 +8,7 @@ import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.Schedule;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -87,6 +88,15 @@ class BacklogTests {
         loop.send("a");
 
         assertThat(run(5)).containsOnly(ELSEWHERE);
+    }
+
+    @Test
+    void workerWithAnEarlierTimeGetsTheNextFreeThread() {
+        loop.schedule = state -> Schedule.at(Instant.EPOCH);
+        loop.enlist("Urgent");
+        loop.schedule = state -> Schedule.never();
+
+        assertThat(run(3)).containsExactly(ELSEWHERE, "turn of Urgent", ELSEWHERE);
     }
 
     @Test

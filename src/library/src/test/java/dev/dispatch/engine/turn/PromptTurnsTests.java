@@ -10,6 +10,7 @@ import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.Schedule;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -94,6 +95,19 @@ class PromptTurnsTests {
             loop.pass(1);
             assertThat(jobs).hasSize(job);
         }
+    }
+
+    @Test
+    void floodOfPastDeadlinesSharesExchanges() {
+        loop.schedule = state -> Schedule.at(Instant.EPOCH);
+        for (int job = 1; job <= 600; job++) {
+            loop.enlist("Job " + job);
+            loop.pass(4);
+        }
+        loop.pass(200);
+
+        assertThat(jobs).hasSize(600);
+        assertThat(loop.exchanges).isLessThan(500);
     }
 
     @Test
