@@ -19,6 +19,14 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 @NeedsBrowser
 @CenterTest
 class LivePageBrowserTests {
+    private static final String TOP_OF_TABLE =
+            "return Math.round(document.querySelector('#heroes table').getBoundingClientRect().top + scrollY)";
+    private static final String SHOW_NOTICES = """
+            document.getElementById("takeover").innerHTML = '<p class="takeover">Capitol was lost.</p>';
+            document.getElementById("heroes").insertAdjacentHTML("afterbegin", '<p id="heroes-late">Out of date</p>');
+            document.getElementById("held").textContent = "Updates on hold";
+            """;
+
     private final HeroEnlistment registry;
     private final HeroRegistry workers;
     private final Browser browser;
@@ -79,22 +87,54 @@ class LivePageBrowserTests {
 
     @Test
     void noticesDoNotMoveTheTable() {
-        String top = "return Math.round(document.querySelector('#heroes table').getBoundingClientRect().top + scrollY)";
-        for (int width : new int[] {390, 1366}) {
-            browser.resize(width, 900);
-            Object before = browser.show("/").run(top);
-            browser.find("#new-name").sendKeys("x".repeat(65) + "\n");
-            browser.find("#message.failure");
+        browser.resize(1366, 900);
+        Object before = browser.show("/").run(TOP_OF_TABLE);
+        showMessage();
 
-            assertThat(browser.run("""
-                    document.getElementById("takeover").innerHTML = '<p class="takeover">Capitol was lost.</p>';
-                    document.getElementById("heroes").insertAdjacentHTML("afterbegin", '<p id="heroes-late">Out of date</p>');
-                    document.getElementById("held").textContent = "Updates on hold";
-                    """ + top)).as("at %d", width).isEqualTo(before);
-            browser.click("#message");
-            browser.awaitNone("#message");
-        }
+        assertThat(browser.run(SHOW_NOTICES + TOP_OF_TABLE)).isEqualTo(before);
+        browser.click("#message");
+        browser.awaitNone("#message");
         browser.awaitText("#heroes thead", "Activity");
+    }
+
+    @Test
+    void onAPhoneNoticesCoverNoTitleAndNoButton() {
+        browser.resize(390, 844);
+        Object before = browser.show("/").run(TOP_OF_TABLE);
+        showMessage();
+        assertThat(browser.run(TOP_OF_TABLE)).isEqualTo(before);
+
+        assertThat(browser.run(SHOW_NOTICES + """
+                const covers = (notice, each) => {
+                  const [a, b] = [notice.getBoundingClientRect(), each.getBoundingClientRect()];
+                  return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+                };
+                const notices = [...document.querySelectorAll("#message, .takeover, #heroes-late")];
+                return [...document.querySelectorAll("h1, h2, #heroes caption, button")].filter((each) => {
+                  each.scrollIntoView({ block: "nearest" });
+                  return each.checkVisibility() && notices.some((notice) => covers(notice, each));
+                }).map((each) => each.textContent).join();
+                """)).isEqualTo("");
+        browser.click("#message");
+        browser.awaitNone("#message");
+    }
+
+    @Test
+    void onAPhoneALostCenterHasASmallCard() {
+        browser.resize(390, 844);
+
+        Object share = browser.show("/").run("""
+                const running = document.querySelector(".centers .card");
+                running.insertAdjacentHTML("afterend", '<li class="card lost"><h3>Capitol</h3><p>had 7 superheroes</p></li>');
+                return Math.round(100 * running.nextElementSibling.offsetHeight / running.offsetHeight);
+                """);
+
+        assertThat((Long) share).isLessThan(60);
+    }
+
+    private void showMessage() {
+        browser.find("#new-name").sendKeys("x".repeat(65) + "\n");
+        browser.find("#message.failure");
     }
 
     @Test
