@@ -3,7 +3,7 @@ package dev.dispatch.engine.boot;
 import com.hazelcast.config.EvictionPolicy;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.MaxSizePolicy;
-import dev.dispatch.engine.cluster.DelaySurvey;
+import dev.dispatch.engine.cluster.InstanceSurvey;
 import dev.dispatch.engine.cluster.KindPauses;
 import dev.dispatch.engine.cluster.protocol.WorkerProtocol;
 import dev.dispatch.engine.console.ConsoleTypes;
@@ -47,7 +47,7 @@ class EngineConfiguration {
             CompactType.register(config, WorkerProtocol.types());
             CompactType.register(config, OutboxTypes.all());
             CompactType.register(config, ConsoleTypes.all());
-            DelaySurvey.configure(config);
+            InstanceSurvey.configure(config);
             KindPauses.configure(config);
 
             Transport.configure(config);

@@ -7,7 +7,7 @@ import dev.dispatch.engine.call.FollowUpForwarder;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.Delay;
-import dev.dispatch.engine.cluster.DelaySurvey;
+import dev.dispatch.engine.cluster.InstanceSurvey;
 import dev.dispatch.engine.cluster.HeapBudget;
 import dev.dispatch.engine.cluster.HeapSurvey;
 import dev.dispatch.engine.cluster.KindPauses;
@@ -81,7 +81,7 @@ final class RunningKinds {
     private final KindClient.Context calls;
     private final WorkerEvents events;
     private final List<PoolGate> gates;
-    private final DelaySurvey delays;
+    private final InstanceSurvey survey;
     private final KindPauses pauses;
 
     /** Starts no thread before the first follow-up. After the stop, the next owners of the rosters forward the rest. */
@@ -118,15 +118,15 @@ final class RunningKinds {
         this.pauses = pauses;
         this.gates = pools.stream().map(pool -> new PoolGate(pool, clock)).toList();
         member.getUserContext().put(OwnerClocks.KEY, new OwnerClocks(clock, clusterClock));
-        this.delays = new DelaySurvey(member, this::ownDelays, this::ownFailedCalls);
+        this.survey = new InstanceSurvey(member, this::ownDelays, this::ownFailedCalls);
         this.events = engine.getBean(WorkerEvents.class);
-        HeapSurvey survey = new HeapSurvey(
+        HeapSurvey heaps = new HeapSurvey(
                 instances, rosterClients, 1 + properties.cluster().backups(), CurrentTurn::bytesOfAllFollowUps);
         FollowUpForwarder followUps = new FollowUpForwarder(
                 new FollowUpDelivery(this::findForFollowUps, clock), this::forwardLater, failures.of("follow-ups"));
         this.calls = new KindClient.Context(
                 store,
-                new HeapBudget(survey::measure, System::nanoTime),
+                new HeapBudget(heaps::measure, System::nanoTime),
                 Acknowledgments.register(member, instances.process()),
                 followUps,
                 gates);
@@ -220,8 +220,8 @@ final class RunningKinds {
         return turns == null ? List.of() : turns.loop().failedCalls();
     }
 
-    DelaySurvey delays() {
-        return delays;
+    InstanceSurvey survey() {
+        return survey;
     }
 
     KindPauses pauses() {

@@ -64,11 +64,11 @@ class WorkersWebConfiguration {
                         engine::clusterKinds,
                         engine.kinds()::containsKey,
                         kind -> engine.runningKinds().strandedRosters(kind),
-                        kind -> engine.runningKinds().delays().failedCalls(kind)),
+                        kind -> engine.runningKinds().survey().failedCalls(kind)),
                 engine::store,
                 engine::instances,
                 engine::overview,
-                () -> engine.runningKinds().delays(),
+                () -> engine.runningKinds().survey(),
                 () -> engine.runningKinds().pauses());
         return RouterFunctions.nest(own.negate(), console.routes());
     }

@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.springframework.web.servlet.function.RequestPredicates.GET;
 import static org.springframework.web.servlet.function.RequestPredicates.path;
 
-import dev.dispatch.engine.cluster.DelaySurvey;
+import dev.dispatch.engine.cluster.InstanceSurvey;
 import dev.dispatch.engine.cluster.KindPauses;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.membership.Overview;
@@ -52,7 +52,7 @@ public record ConsoleRoutes(
         Supplier<Optional<WorkerStore>> store,
         Supplier<Instances> instances,
         Supplier<Overview> overview,
-        Supplier<DelaySurvey> delays,
+        Supplier<InstanceSurvey> survey,
         Supplier<KindPauses> pauses) {
     public static final String TRACE_ID = "{traceId}";
 
@@ -110,7 +110,7 @@ public record ConsoleRoutes(
 
     private ServerResponse listDelays(ServerRequest request) {
         Http.parameters(request);
-        return Http.json(delays.get().read());
+        return Http.json(survey.get().delays());
     }
 
     /** Checks the access, and turns each exception into a problem detail. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.cluster.Delay;
-import dev.dispatch.engine.cluster.DelaySurvey;
+import dev.dispatch.engine.cluster.InstanceSurvey;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
@@ -33,16 +33,16 @@ class BacklogInClusterTests {
             Workers<String> accounts = DeviceApplication.workers(application, "accounts");
             accounts.enlist("Ada", "idle");
             BacklogApplication.enlist(accounts, 100, BacklogApplication.LOCKING);
-            DelaySurvey delays =
-                    application.getBean(WorkerEngine.class).runningKinds().delays();
-            await().untilAsserted(() -> assertThat(delays.read())
+            InstanceSurvey delays =
+                    application.getBean(WorkerEngine.class).runningKinds().survey();
+            await().untilAsserted(() -> assertThat(delays.delays())
                     .anyMatch(delay -> !delay.connections().isEmpty()));
             List<Long> ticks =
                     application.getBean(BacklogApplication.Ticker.class).ticks();
             int ticksBefore = ticks.size();
             accounts.enlist("Bob", BacklogApplication.LOCKING);
             var bob = CompletableFuture.supplyAsync(() -> accounts.call("Bob", new BacklogApplication.Deposit()));
-            await().untilAsserted(() -> assertThat(delays.read())
+            await().untilAsserted(() -> assertThat(delays.delays())
                     .flatMap(Delay::connections)
                     .anyMatch(wait -> wait.worker().equals("Bob")));
 
@@ -64,9 +64,9 @@ class BacklogInClusterTests {
             BacklogApplication.enlist(accounts, 4_000, DUE);
             accounts.enlist("Ada", "idle");
             accounts.enlist("Bob", DUE);
-            DelaySurvey delays =
-                    second.getBean(WorkerEngine.class).runningKinds().delays();
-            await().untilAsserted(() -> assertThat(delays.read())
+            InstanceSurvey delays =
+                    second.getBean(WorkerEngine.class).runningKinds().survey();
+            await().untilAsserted(() -> assertThat(delays.delays())
                     .hasSize(2)
                     .allSatisfy(delay -> assertThat(delay.reason()).contains("dispatch.workers.accounts.limit")));
 

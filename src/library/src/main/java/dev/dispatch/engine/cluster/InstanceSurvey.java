@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Asks all instances why their turns wait, and why their calls have failed. Thread-safe. */
-public final class DelaySurvey {
+public final class InstanceSurvey {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Logger log = LoggerFactory.getLogger(DelaySurvey.class);
+    private static final Logger log = LoggerFactory.getLogger(InstanceSurvey.class);
 
     private record FindDelays() {}
 
@@ -35,7 +35,7 @@ public final class DelaySurvey {
     private final PeerQuery<Record, Record> query;
 
     /** Answers from now on, with the delays of this instance and with its failed calls of a kind. */
-    public DelaySurvey(
+    public InstanceSurvey(
             HazelcastInstance hazelcast, Supplier<List<Delay>> own, Function<String, List<FailureGroup>> calls) {
         this.cluster = hazelcast.getCluster();
         this.query = new PeerQuery<>(hazelcast, TIMEOUT);
@@ -55,7 +55,7 @@ public final class DelaySurvey {
                 recordType("dispatch.connection-wait", Delay.ConnectionWait.class));
     }
 
-    public List<Delay> read() {
+    public List<Delay> delays() {
         return askAll(new FindDelays(), Delays.class)
                 .flatMap(each -> each.all().stream())
                 .toList();
