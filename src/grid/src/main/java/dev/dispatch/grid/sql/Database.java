@@ -267,6 +267,14 @@ public class Database {
         return dialect().tables(jdbc, names.locate(this, jdbc));
     }
 
+    /**
+     * The tables that a connection of the application may use in the schema of the store. The store must have answered
+     * before.
+     */
+    public List<String> accessibleTables(JdbcTemplate application) {
+        return dialect().accessibleTables(application, names.schema());
+    }
+
     /** Refuses a damaged table; null checks the whole database. */
     public void requireUndamaged(@Nullable String table) {
         query(jdbc -> dialect().findDamage(jdbc, table)).ifPresent(defect -> {

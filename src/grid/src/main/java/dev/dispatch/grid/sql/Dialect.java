@@ -98,6 +98,11 @@ public abstract class Dialect {
     /** The names of all tables in a schema. */
     abstract List<String> tables(JdbcTemplate jdbc, @Nullable String schema);
 
+    /** Like {@link #tables}, but only those on which the user has a right. Most databases hide the others anyway. */
+    List<String> accessibleTables(JdbcTemplate jdbc, @Nullable String schema) {
+        return tables(jdbc, schema);
+    }
+
     /** The schemas in which the connection looks for tables, in that order. */
     abstract List<String> searchPath(JdbcTemplate jdbc);
 

@@ -91,6 +91,12 @@ public final class PostgresqlDialect extends Dialect {
     }
 
     @Override
+    List<String> accessibleTables(JdbcTemplate jdbc, @Nullable String schema) {
+        return jdbc.queryForList(
+                "SELECT table_name FROM information_schema.tables WHERE table_schema = ?", String.class, schema);
+    }
+
+    @Override
     List<String> searchPath(JdbcTemplate jdbc) {
         return jdbc.queryForList("SELECT unnest(current_schemas(false))", String.class);
     }

@@ -45,6 +45,12 @@ public final class TableNames {
         return isLocated;
     }
 
+    /** Null until the tables are located, and if the connection has no schema. */
+    @Nullable
+    String schema() {
+        return schema;
+    }
+
     String qualify(Dialect dialect, String sql) {
         String known = schema;
         if (known == null) {
@@ -100,7 +106,7 @@ public final class TableNames {
         List<String> later = path.stream()
                 .skip(1)
                 .filter(stores::contains)
-                .filter(each -> accessibleTables(jdbc, each).containsAll(markers))
+                .filter(each -> database.dialect().accessibleTables(jdbc, each).containsAll(markers))
                 .toList();
         boolean isEmpty = !stores.contains(first);
         // The user's schema enters the path by itself. Somebody has chosen any other, perhaps for staging
@@ -122,13 +128,8 @@ public final class TableNames {
         return first;
     }
 
-    private static List<String> accessibleTables(JdbcTemplate jdbc, String schema) {
-        return jdbc.queryForList(
-                "SELECT table_name FROM information_schema.tables WHERE table_schema = ?", String.class, schema);
-    }
-
     private boolean belongsToOtherClusters(Dialect dialect, JdbcTemplate jdbc, String other) {
-        List<String> clusters = accessibleTables(jdbc, other).contains(clusterTable)
+        List<String> clusters = dialect.accessibleTables(jdbc, other).contains(clusterTable)
                 ? jdbc.queryForList("SELECT name FROM " + dialect.quote(other) + "." + clusterTable, String.class)
                 : List.of();
         return !clusters.isEmpty() && !clusters.contains(cluster);

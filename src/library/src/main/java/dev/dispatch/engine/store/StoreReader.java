@@ -82,6 +82,11 @@ public final class StoreReader {
                 : lookUp(lookups, () -> MessageTable.searchDeadLetters(database, kind, text));
     }
 
+    /** The address of the store's connections. Fails as {@link #findEnded} does. */
+    RouterCheck.Address address() {
+        return lookUp(lookups, () -> database.query(RouterCheck.Address::of));
+    }
+
     /** Whether no valid name can contain this text. A database may refuse such a text as a parameter. */
     private static boolean matchesNoName(String text) {
         return text.codePointCount(0, text.length()) > WorkerName.MAX_LENGTH || text.contains("\0");

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -172,6 +173,20 @@ public final class WorkerStore {
     /** For an isolated test, which must not fence others that have the same kinds in this store. */
     public void isolate() {
         table.isolate();
+    }
+
+    /**
+     * Keeps changes out of the outboxes of other databases, if the store is behind a router. {@code process} has a
+     * heartbeat in the store.
+     */
+    public void checkRoutes(UUID process) {
+        if (outbox != null && borrowedPool().filter(RouterCheck::isRouter).isPresent()) {
+            RouterCheck check = new RouterCheck(connections.saves(), reader, process);
+            if (status.failure() == null) {
+                check.prepare();
+            }
+            outbox.setRouteCheck(check::reachesStore);
+        }
     }
 
     WorkerStore opened() {

@@ -73,6 +73,11 @@ public final class MembershipService implements MemberConfigCustomizer {
         heartbeatLoop.start();
     }
 
+    /** Identifies the row of this instance. */
+    public UUID process() {
+        return heartbeat.self.process();
+    }
+
     public DatabaseDirectory directory() {
         return directory;
     }

@@ -9,6 +9,7 @@ import dev.dispatch.worker.WorkersUnavailableException;
 import java.sql.Connection;
 import java.sql.Types;
 import java.util.Objects;
+import java.util.function.Predicate;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ConnectionCallback;
@@ -30,6 +31,8 @@ public final class OutboxInserter {
     private final BoundConnection boundConnection;
     private final JdbcTemplate jdbc;
 
+    private volatile Predicate<JdbcTemplate> routeCheck = caller -> true;
+
     public OutboxInserter(Database store, DataSource application) {
         this.store = store;
         // A transaction manager binds its connection to the target of this proxy
@@ -38,6 +41,16 @@ public final class OutboxInserter {
                 : application;
         this.jdbc = new JdbcTemplate(target);
         this.boundConnection = new BoundConnection(target);
+    }
+
+    /** Sets what decides {@link #reachesStore}, for a data source that leads to several databases. */
+    public void setRouteCheck(Predicate<JdbcTemplate> check) {
+        routeCheck = check;
+    }
+
+    /** Whether the data source gives this thread a connection to the database of the store. */
+    boolean reachesStore() {
+        return routeCheck.test(jdbc);
     }
 
     BoundConnection boundConnection() {
@@ -65,7 +78,7 @@ public final class OutboxInserter {
      * transaction calls this, so that its change does not overtake those rows.
      */
     public boolean addBehindOthers(OutboxRow row) {
-        if (!hasOthers(row)) {
+        if (!reachesStore() || !hasOthers(row)) {
             return false;
         }
         if (store.borrowsConnections() && boundConnection.isLeftFromCompletedTransaction()) {

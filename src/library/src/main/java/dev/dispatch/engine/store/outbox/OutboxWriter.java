@@ -17,7 +17,7 @@ public final class OutboxWriter {
 
     /** Writes a row in the present transaction; returns false if that is on another database. */
     public boolean add(OutboxRow row) {
-        if (!outbox.boundConnection().isInTransaction()) {
+        if (!outbox.boundConnection().isInTransaction() || !outbox.reachesStore()) {
             return false;
         }
         if (outbox.boundConnection().hasTransactionEnded()) {
