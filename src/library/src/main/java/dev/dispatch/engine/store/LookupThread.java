@@ -4,7 +4,6 @@ import dev.dispatch.grid.sql.StoreException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -16,7 +15,7 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Runs queries for other threads, one at a time. So they need only one connection, never join the transaction or tenant of a caller, and
- * are never interrupted, which would close the file of H2. The thread ends when it is idle. Thread-safe.
+ * are never interrupted, which would close the file of H2. Thread-safe.
  */
 final class LookupThread {
 
@@ -25,13 +24,18 @@ final class LookupThread {
     private static final long POLL_MILLIS = 100;
 
     private final String place;
-    private final ExecutorService executor;
+    private final ThreadPoolExecutor executor;
 
+    /**
+     * Starts the thread, so that it inherits the thread-locals of the start, as all threads of the store do, and never
+     * those of a caller.
+     */
     LookupThread(String namePrefix, String place) {
         CustomizableThreadFactory threads = new CustomizableThreadFactory(namePrefix);
         threads.setDaemon(true);
-        this.executor = new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), threads);
+        this.executor = new ThreadPoolExecutor(1, 1, 0, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), threads);
         this.place = place;
+        executor.prestartCoreThread();
     }
 
     /**

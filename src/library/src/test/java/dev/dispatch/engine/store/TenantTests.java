@@ -6,6 +6,7 @@ import static dev.dispatch.engine.store.TestDatabase.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
@@ -22,10 +23,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
@@ -159,6 +162,28 @@ class TenantTests {
         }
 
         assertThat(log).doesNotContain(WARNING);
+    }
+
+    /** A router without a default needs the tenant of the starting thread. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void lookupsDoNotInheritTheTenantOfTheirCaller(boolean hasDefault) {
+        DataSource central = stores.pool(TestDatabase.POSTGRESQL.create(folder));
+        DataSource router = router(
+                hasDefault ? central : null,
+                Map.of("central", central, "north", connect(databaseWithTables(TestDatabase.POSTGRESQL))));
+        WorkerTable table = stores.opened(central);
+        TestMail.commit(table, OpenStores.SITES, TestMail.keys(List.of(new UsedKey("Ada", "payment", 9))));
+        OpenStores.save(table, "Bob");
+        new JdbcTemplate(central).update("UPDATE dispatch_workers SET ended_at = 1");
+        TENANT.set(hasDefault ? null : "central");
+        WorkerStore store = stores.store(router);
+
+        TENANT.set("north");
+
+        assertThat(store.keys().contains("sites", "Ada", "payment", 1)).isTrue();
+        assertThat(store.reader().findEnded("sites", 5, "Bob", 0)).isPresent();
+        assertThat(store.reader().listEnded("sites", "", 0, 0, 10).matching()).isOne();
     }
 
     /** As the manual recommends. */
