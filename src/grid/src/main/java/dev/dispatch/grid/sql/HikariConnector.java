@@ -25,15 +25,22 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Makes connections as a pool of HikariCP does, but outside it. Reads the configuration each time, as credentials can rotate. A second pool
- * would add threads and log lines, and set the login timeout of the whole JVM.
+ * would add threads and log lines, and set the login timeout of the whole JVM. Thread-safe.
  */
-record HikariConnector(HikariDataSource pool) {
+final class HikariConnector {
     /** Each connection to such a URL has a database of its own. */
     private static final Pattern PRIVATE =
             Pattern.compile("jdbc:sqlite:(|:memory:.*|file::memory:.*|.*mode=memory.*)|jdbc:h2:mem:(;.*)?");
 
     /** The pool logs in ahead of time, so its own timeout can be shorter than a login. */
     private static final long MIN_LOGIN_MILLIS = 5_000;
+
+    private final HikariDataSource pool;
+    private final PostgresqlHosts hosts = new PostgresqlHosts();
+
+    private HikariConnector(HikariDataSource pool) {
+        this.pool = pool;
+    }
 
     /** Empty for another pool, and for a decorator or subclass, which may choose the schema or the user of a connection. */
     static Optional<HikariConnector> of(DataSource source) {
@@ -94,11 +101,7 @@ record HikariConnector(HikariDataSource pool) {
     private void connect(CompletableFuture<Connection> attempt, long millis) {
         Connection connection = null;
         try {
-            Credentials login = credentials();
-            DataSource driver = driver(login);
-            connection = login.getUsername() == null
-                    ? driver.getConnection()
-                    : driver.getConnection(login.getUsername(), login.getPassword());
+            connection = open(credentials());
             configure(connection, millis);
             if (attempt.complete(connection)) {
                 return;
@@ -120,21 +123,31 @@ record HikariConnector(HikariDataSource pool) {
                 : pool.getCredentials();
     }
 
-    private DataSource driver(Credentials login) {
+    private Connection open(Credentials login) throws SQLException {
         if (pool.getDataSource() != null) {
-            return pool.getDataSource();
+            return logIn(pool.getDataSource(), login);
         }
         if (pool.getDataSourceClassName() != null) {
             DataSource driver = UtilityElf.createInstance(pool.getDataSourceClassName(), DataSource.class);
             PropertyElf.setTargetFromProperties(driver, pool.getDataSourceProperties());
-            return driver;
+            return logIn(driver, login);
         }
+        return hosts.connect(pool.getJdbcUrl(), url -> logIn(driver(url, login), login));
+    }
+
+    private DataSource driver(String url, Credentials login) {
         return new DriverDataSource(
-                pool.getJdbcUrl(),
+                url,
                 pool.getDriverClassName(),
                 pool.getDataSourceProperties(),
                 login.getUsername(),
                 login.getPassword());
+    }
+
+    private static Connection logIn(DataSource driver, Credentials login) throws SQLException {
+        return login.getUsername() == null
+                ? driver.getConnection()
+                : driver.getConnection(login.getUsername(), login.getPassword());
     }
 
     private void configure(Connection connection, long millis) throws SQLException {

@@ -13,6 +13,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** PostgreSQL, also behind a pooler that gives each transaction another session. */
 public final class PostgresqlDialect extends Dialect {
+    static final String READ_ONLY = "current_setting('transaction_read_only')";
+
     /** At a stricter level, which a pool or database can have as its default, two saves of one row would fail. */
     private static final String BEGIN = "BEGIN ISOLATION LEVEL READ COMMITTED";
 
@@ -47,9 +49,7 @@ public final class PostgresqlDialect extends Dialect {
 
     @Override
     <T> T runOnPrimary(JdbcTemplate jdbc, Function<JdbcTemplate, T> statements) {
-        return ((StoreJdbcTemplate) jdbc)
-                .withPrelude(
-                        selectReadOnly("current_setting('transaction_read_only')"), Dialect::requireOff, statements);
+        return ((StoreJdbcTemplate) jdbc).withPrelude(selectReadOnly(READ_ONLY), Dialect::requireOff, statements);
     }
 
     @Override

@@ -2,8 +2,11 @@ package dev.dispatch.grid.sql;
 
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.Terms;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Properties;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +42,15 @@ final class PostgresqlDriver {
             }
         }
         rest = override(rest, settings, PGProperty.PASSWORD, password);
-        return new SimpleDriverDataSource(new Driver(), rest, settings);
+        PostgresqlHosts hosts = new PostgresqlHosts();
+        Driver driver = new Driver();
+        return new SimpleDriverDataSource(driver, rest, settings) {
+            @Override
+            protected Connection getConnectionFromDriver(Properties login) throws SQLException {
+                return hosts.connect(
+                        String.valueOf(getUrl()), each -> Objects.requireNonNull(driver.connect(each, login)));
+            }
+        };
     }
 
     /** Sets a parameter if it has a value. Returns the URL without that parameter then, because the driver prefers the URL. */
@@ -58,7 +69,7 @@ final class PostgresqlDriver {
         PGProperty.CONNECT_TIMEOUT.set(defaults, (int) CONNECT_TIMEOUT.toSeconds());
         PGProperty.SOCKET_TIMEOUT.set(defaults, (int) SOCKET_TIMEOUT.toSeconds());
         PGProperty.TCP_KEEP_ALIVE.set(defaults, true);
-        // If the URL has several hosts, the others accept no writes
+        // For several hosts that the URL does not list, such as those of a service file
         PGProperty.TARGET_SERVER_TYPE.set(defaults, "preferPrimary");
         // A pooler such as PgBouncer gives each transaction another session, without the prepared statements
         PGProperty.PREPARE_THRESHOLD.set(defaults, 0);

@@ -9,7 +9,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * What the statements of the store need on PostgreSQL. Changes nothing in the session, which may belong to the application. Only
- * {@link #appliesTo} works without the driver.
+ * {@link #appliesTo} and {@link #onPrimary} work without the driver.
  */
 final class PostgresqlStatements {
     private static final boolean HAS_DRIVER =
