@@ -13,13 +13,18 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.util.ClassUtils;
 
@@ -35,8 +40,13 @@ final class HikariConnector {
     /** The pool logs in ahead of time, so its own timeout can be shorter than a login. */
     private static final long MIN_LOGIN_MILLIS = 5_000;
 
+    /** How long a connection that came too late waits for the next retry of the store. */
+    private static final Duration KEEP_LATE = Duration.ofMinutes(1);
+
     private final HikariDataSource pool;
     private final PostgresqlHosts hosts = new PostgresqlHosts();
+    private final Queue<CompletableFuture<Connection>> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicReference<@Nullable Connection> late = new AtomicReference<>();
 
     private HikariConnector(HikariDataSource pool) {
         this.pool = pool;
@@ -72,13 +82,22 @@ final class HikariConnector {
         };
     }
 
-    /** Waits for a limited time, because a driver can wait for ever for a server that has accepted the connection. */
+    /**
+     * Waits for a limited time, because a driver can wait for ever for a server that has accepted the connection. A
+     * connection that comes later serves another call, because a driver may need that long each time, to give up a dead
+     * host and try the next one.
+     */
     Connection connect(Duration atMost) throws SQLException {
+        Connection kept = late.getAndSet(null);
+        if (kept != null) {
+            return kept;
+        }
         long millis = Math.min(Math.max(MIN_LOGIN_MILLIS, pool.getConnectionTimeout()), atMost.toMillis());
         CompletableFuture<Connection> attempt = new CompletableFuture<>();
         Thread thread = new Thread(() -> connect(attempt, millis), "worker-store-connect");
         thread.setDaemon(true);
         thread.start();
+        waiting.add(attempt);
         try {
             return attempt.orTimeout(millis, TimeUnit.MILLISECONDS).get();
         } catch (ExecutionException e) {
@@ -95,6 +114,8 @@ final class HikariConnector {
             }
             Thread.currentThread().interrupt();
             throw new SQLTransientConnectionException("interrupted", e);
+        } finally {
+            waiting.removeIf(CompletableFuture::isDone);
         }
     }
 
@@ -103,13 +124,30 @@ final class HikariConnector {
         try {
             connection = open(credentials());
             configure(connection, millis);
-            if (attempt.complete(connection)) {
+            if (attempt.complete(connection) || (!attempt.isCancelled() && passOn(connection))) {
                 return;
             }
         } catch (SQLException | RuntimeException | LinkageError e) {
             attempt.completeExceptionally(e);
         }
         JdbcUtils.closeConnection(connection);
+    }
+
+    /** Offers a late connection to the calls that wait, or else to the next one. Returns false if nobody needs it. */
+    private boolean passOn(Connection connection) {
+        if (waiting.stream().anyMatch(call -> call.complete(connection))) {
+            return true;
+        }
+        if (!late.compareAndSet(null, connection)) {
+            return false;
+        }
+        CompletableFuture.delayedExecutor(KEEP_LATE.toMillis(), TimeUnit.MILLISECONDS)
+                .execute(() -> {
+                    if (late.compareAndSet(connection, null)) {
+                        JdbcUtils.closeConnection(connection);
+                    }
+                });
+        return true;
     }
 
     private Credentials credentials() {
@@ -136,12 +174,15 @@ final class HikariConnector {
     }
 
     private DataSource driver(String url, Credentials login) {
-        return new DriverDataSource(
-                url,
-                pool.getDriverClassName(),
-                pool.getDataSourceProperties(),
-                login.getUsername(),
-                login.getPassword());
+        Properties settings = new Properties();
+        settings.putAll(pool.getDataSourceProperties());
+        String all = url + settings;
+        if (url.startsWith("jdbc:mysql://") && all.contains("failOverReadOnly=false") && !all.contains("BeforeRetry")) {
+            // After each 50 statements, Connector/J would block one until it has given up its dead first host again
+            settings.setProperty("queriesBeforeRetrySource", "0");
+            settings.setProperty("secondsBeforeRetrySource", "0");
+        }
+        return new DriverDataSource(url, pool.getDriverClassName(), settings, login.getUsername(), login.getPassword());
     }
 
     private static Connection logIn(DataSource driver, Credentials login) throws SQLException {

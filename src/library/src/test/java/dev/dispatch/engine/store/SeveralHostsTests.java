@@ -4,10 +4,14 @@ import static dev.dispatch.engine.store.OpenStores.names;
 import static dev.dispatch.engine.store.OpenStores.save;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.grid.sql.ConnectionPool;
+import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
@@ -16,13 +20,16 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.SocketFactory;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The URL of the store has several hosts, and only one of them is the primary. */
@@ -147,6 +154,49 @@ public class SeveralHostsTests {
         } finally {
             standby.delete();
             primary.delete();
+        }
+    }
+
+    /**
+     * The driver needs 2.5 s for the dead host, and the store waits for 2 s. Later, the driver would try that host
+     * again.
+     */
+    @Test
+    void storeUsesALateConnectionToMysqlAndKeepsIt() throws IOException {
+        String url = TestDatabase.MYSQL.create(Path.of(""));
+        stores.opened(stores.pool(url));
+        try (DeadHost gone = new DeadHost()) {
+            HikariDataSource pool = stores.pool(gone.before(url) + "&connectTimeout=2500&failOverReadOnly=false");
+            WorkerTable table = stores.table(new ApplicationDatabase(pool, Duration.ofSeconds(1)));
+
+            await().ignoreException(StoreException.class).untilAsserted(() -> {
+                table.open();
+                for (int statement = 0; statement < 60; statement++) {
+                    assertThat(table.find(OpenStores.SITES, "Bob")).isEmpty();
+                }
+                save(table, "Ada");
+            });
+        }
+
+        assertThat(names(url, "dispatch_workers")).containsExactly("Ada");
+    }
+
+    @ParameterizedTest
+    @DatabaseSource({
+        "MYSQL | jdbc:mysql: | &failOverReadOnly=false&secondsBeforeRetrySource=0&queriesBeforeRetrySource=0&",
+        "MARIADB | jdbc:mariadb:sequential: | &"
+    })
+    @Nightly
+    void poolAndStoreGetPastADeadHostWithTheUrlOfTheManual(TestDatabase database, String protocol, String parameters)
+            throws IOException {
+        String url = database.create(Path.of("")).replaceFirst("jdbc:\\w+:", protocol);
+        try (DeadHost gone = new DeadHost()) {
+            HikariDataSource pool = stores.pool(gone.before(url) + parameters + "connectTimeout=3000");
+
+            save(stores.opened(pool), "Ada");
+
+            assertThat(new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_workers", String.class))
+                    .containsExactly("Ada");
         }
     }
 
