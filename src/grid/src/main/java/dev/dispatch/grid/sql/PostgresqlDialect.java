@@ -26,11 +26,11 @@ public final class PostgresqlDialect extends Dialect {
             SELECT set_config('idle_in_transaction_session_timeout', '%s', true), set_config('lock_timeout', '%s', true), \
             CASE WHEN current_setting('plan_cache_mode', true) IS NOT NULL THEN set_config('plan_cache_mode', 'force_generic_plan', true) END""";
 
-    /** Ends the sessions of this user that have changed a table, and wait for the rest of a statement. */
+    /** Ends the sessions of this login that have changed a table, and wait for the rest of a statement. */
     private static final String END_STALLED = """
-            SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND usename = current_user \
+            SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND usename = session_user \
             AND state = 'active' AND wait_event = 'ClientRead' AND state_change < now() - ? * interval '1 second' \
-            AND pid IN (SELECT pid FROM pg_locks WHERE relation = ?::regclass AND mode = 'RowExclusiveLock')""";
+            AND pid IN (SELECT pid FROM pg_locks WHERE relation = ?::oid AND mode = 'RowExclusiveLock')""";
 
     PostgresqlDialect() {
         super("postgresql");
@@ -76,7 +76,12 @@ public final class PostgresqlDialect extends Dialect {
     public void endStalledSaves(Database store, String table, SQLException failure) {
         if (LOCK_TIMEOUT.equals(failure.getSQLState())) {
             String qualified = store.qualify(" " + table).strip();
-            var unused = store.query(jdbc -> jdbc.queryForList(END_STALLED, SAVE_IDLE_TIMEOUT.toSeconds(), qualified));
+            var unused = store.write(jdbc -> {
+                Long id = jdbc.queryForObject("SELECT ?::regclass::oid", Long.class, qualified);
+                // A role of the pool may see the table, but only the login may see and end its own sessions
+                jdbc.execute("SET LOCAL ROLE NONE");
+                return jdbc.queryForList(END_STALLED, SAVE_IDLE_TIMEOUT.toSeconds(), id);
+            });
         }
     }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.store.save.FencedTable.Committed;
 import dev.dispatch.engine.store.save.FencedTable.Outcome;
@@ -18,6 +19,8 @@ import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.StatementPipeline;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.testing.DatabaseSource;
+import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -27,9 +30,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -48,7 +54,11 @@ class CommitLockTests {
 
     private void open(TestDatabase database) {
         url = database.create(Path.of(""));
-        table = stores.opened(stores.pool(url));
+        open(stores.pool(url));
+    }
+
+    private void open(DataSource pool) {
+        table = stores.opened(pool);
         sql(url).update("INSERT INTO dispatch_cluster (name, epoch, voters) VALUES ('shop', 1, ' ')");
         table.commit(1, Map.of(SITES, checkpoint(0)), 0);
     }
@@ -64,11 +74,36 @@ class CommitLockTests {
     })
     void ownerThatFreezesInItsCommitDoesNotBlockATakeover(TestDatabase database, String place) throws IOException {
         open(database);
+        assertTakeoverFromFrozenOwner(place, stores::pool);
+    }
+
+    /** The login inherits no right from its role, and the role has none over the sessions of the login. */
+    @Test
+    @Slow
+    void ownerThatFreezesAfterSetRoleDoesNotBlockATakeover() throws IOException {
+        url = PostgresqlServer.shared().createDatabase();
+        String login = "login" + System.nanoTime();
+        sql(url).execute("""
+                CREATE ROLE %1$s_owner; CREATE USER %1$s NOINHERIT PASSWORD '%2$s' IN ROLE %1$s_owner;
+                REVOKE ALL ON SCHEMA public FROM PUBLIC; GRANT ALL ON SCHEMA public TO %1$s_owner
+                """.formatted(login, PostgresqlServer.PASSWORD));
+        Function<String, DataSource> pools = address -> {
+            HikariDataSource pool = stores.pool(address);
+            pool.setUsername(login);
+            pool.setConnectionInitSql("SET ROLE %s_owner".formatted(login));
+            return pool;
+        };
+        open(pools.apply(url));
+
+        assertTakeoverFromFrozenOwner("halfway", pools);
+    }
+
+    private void assertTakeoverFromFrozenOwner(String place, Function<String, DataSource> pools) throws IOException {
         String state = '"' + "x".repeat(200_000) + "halfway".repeat(3) + '"';
         RosterCheckpoint late =
                 checkpoint(mark(1), List.of(WorkerTableTests.worker("Late", 1, state, null, 0)), List.of());
         try (FreezingProxy proxy = new FreezingProxy(url)) {
-            WorkerTable frozen = stores.opened(stores.pool(proxy.url));
+            WorkerTable frozen = stores.opened(pools.apply(proxy.url));
             proxy.freezeAt(place);
             CompletableFuture<Outcome> save = inBackground(() -> frozen.commit(1, Map.of(SITES, late), 0));
             await().until(proxy::isFrozen);
