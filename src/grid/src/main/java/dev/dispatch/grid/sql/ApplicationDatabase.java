@@ -44,6 +44,14 @@ public final class ApplicationDatabase {
     /** The states of a server that is unreachable, busy, starting or stopping; the last is that of H2. */
     private static final Pattern AWAY = Pattern.compile("(08|53|57).*|90067");
 
+    /**
+     * The codes of the same causes in MySQL and MariaDB, whose drivers may give them the state HY000 or 42000. The
+     * server is full (1040, 1203, 1226), lacks memory or threads (1037, 1038, 1041, 1135), or is stopping or offline
+     * (1053, 1927, 3032, 3168). Or a proxy reaches no server (2002, 2003, 2006, 2013, 9001).
+     */
+    private static final Set<Integer> AWAY_IN_MYSQL =
+            Set.of(1040, 1203, 1226, 1037, 1038, 1041, 1135, 1053, 1927, 3032, 3168, 2002, 2003, 2006, 2013, 9001);
+
     private static final Logger log = LoggerFactory.getLogger(ApplicationDatabase.class);
 
     /** What the store uses. A failure to connect is a {@link StoreException}. */
@@ -108,7 +116,8 @@ public final class ApplicationDatabase {
         Optional<SQLException> refusal = LoginRefusal.in(failure);
         boolean isAway = failure instanceof SQLTransientException
                 || failure.getSQLState() == null
-                || AWAY.matcher(failure.getSQLState()).matches();
+                || AWAY.matcher(failure.getSQLState()).matches()
+                || AWAY_IN_MYSQL.contains(failure.getErrorCode());
         return new StoreException(
                 "%s gives no connection: %s".formatted(PLACE, Dialect.message(refusal.orElse(failure))),
                 refusal.isPresent() || !isAway);

@@ -45,8 +45,7 @@ public final class DatabaseDirectory implements InstanceDirectory {
 
     private void awaitDatabase() {
         if (!wait.until(() -> heartbeat.secret() != null, TIMEOUT)) {
-            log.warn(
-                    "{} does not answer; the start waits for it, as the instances meet there", heartbeat.table.place());
+            log.warn("{}; the start waits for it, as the instances meet in the database", heartbeat.obstacle());
             while (!wait.until(() -> heartbeat.secret() != null, TIMEOUT)) {
                 log.debug("Still waiting for the database");
             }

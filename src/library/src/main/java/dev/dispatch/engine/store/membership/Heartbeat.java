@@ -51,6 +51,7 @@ public final class Heartbeat {
 
     private volatile @Nullable MembershipSnapshot latest;
     private volatile OptionalLong failedAt = OptionalLong.empty();
+    private volatile @Nullable String lastFailure;
     private volatile boolean hasSeenCrash;
     private volatile boolean wasLastLossAStop;
     private volatile boolean isStopping;
@@ -81,6 +82,11 @@ public final class Heartbeat {
     /** The {@code nanoTime} at which the last beat began, if that beat failed. */
     OptionalLong failedAt() {
         return failedAt;
+    }
+
+    /** Why there is no {@link #secret} yet, for the log. */
+    String obstacle() {
+        return Objects.requireNonNullElse(lastFailure, table.place() + " does not answer");
     }
 
     /** Null until the database has answered; never changes afterwards. */
@@ -132,6 +138,7 @@ public final class Heartbeat {
             return latest();
         } catch (StoreException e) {
             log.debug("Could not write the heartbeat; retrying", e); // the store warns
+            lastFailure = e.getMessage();
             failedAt = OptionalLong.of(start);
             return Optional.empty();
         }
