@@ -67,7 +67,9 @@
         <bucket4j.version>8.21.0</bucket4j.version>
         <checker-qual.version>4.4.0</checker-qual.version>
         <client-java-api.version>24.0.0</client-java-api.version>
+        <datasource-proxy.version>1.11.0</datasource-proxy.version>
         <lincheck.version>3.7</lincheck.version>
+        <p6spy.version>3.9.1</p6spy.version>
         <springdoc.version>3.3.0</springdoc.version>
         <stompjs.version>7.2.1</stompjs.version>
         <turbo.version>8.0.21</turbo.version>

@@ -212,6 +212,19 @@
             <artifactId>micrometer-tracing-bridge-otel</artifactId>
             <scope>test</scope>
         </dependency>
+        <!-- Decorators that the store looks through -->
+        <dependency>
+            <groupId>net.ttddyy</groupId>
+            <artifactId>datasource-proxy</artifactId>
+            <version>${datasource-proxy.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>p6spy</groupId>
+            <artifactId>p6spy</artifactId>
+            <version>${p6spy.version}</version>
+            <scope>test</scope>
+        </dependency>
         <!-- Released versions open the store with it -->
         <dependency>
             <groupId>org.flywaydb</groupId>

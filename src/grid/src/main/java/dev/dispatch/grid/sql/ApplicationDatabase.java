@@ -17,8 +17,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
-import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.ThrowingSupplier;
@@ -33,13 +31,6 @@ public final class ApplicationDatabase {
     private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LONG_WAIT = Duration.ofSeconds(1);
     private static final Duration WARNING_PERIOD = Duration.ofMinutes(1);
-
-    /**
-     * These classes pass on the connections of their target unchanged, so the store may bypass them. Others may choose a user or a
-     * schema.
-     */
-    private static final Set<Class<?>> PROXIES = Set.of(
-            DelegatingDataSource.class, LazyConnectionDataSourceProxy.class, TransactionAwareDataSourceProxy.class);
 
     /** The states of a server that is unreachable, busy, starting or stopping; the last is that of H2. */
     private static final Pattern AWAY = Pattern.compile("(08|53|57).*|90067");
@@ -80,7 +71,7 @@ public final class ApplicationDatabase {
         this.checksSettings = checksSettings;
 
         this.networkTimeout = networkTimeout;
-        DataSource pool = withoutProxies(bean);
+        DataSource pool = Decorators.unwrap(bean);
         Optional<HikariConnector> hikari = ClassUtils.isPresent(
                         "com.zaxxer.hikari.HikariDataSource", getClass().getClassLoader())
                 ? HikariConnector.of(pool)
@@ -88,6 +79,11 @@ public final class ApplicationDatabase {
         Optional<HikariConnector> own = hikari.filter(HikariConnector::allowsAnotherConnection);
         this.hasOneConnection = hikari.isPresent() && own.isEmpty();
         this.borrowsConnections = own.isEmpty();
+        if (checksSettings && hikari.isEmpty()) {
+            log.info(
+                    "The store borrows its connections from {}, because that is no plain pool of HikariCP; it cannot save while the application holds all connections",
+                    ClassUtils.getUserClass(pool).getName());
+        }
         DataSource source = new DelegatingDataSource(pool) {
             @Override
             public Connection getConnection() {
@@ -121,12 +117,6 @@ public final class ApplicationDatabase {
         return new StoreException(
                 "%s gives no connection: %s".formatted(PLACE, Dialect.message(refusal.orElse(failure))),
                 refusal.isPresent() || !isAway);
-    }
-
-    private static DataSource withoutProxies(DataSource source) {
-        DataSource target =
-                PROXIES.contains(source.getClass()) ? ((DelegatingDataSource) source).getTargetDataSource() : null;
-        return target == null ? source : withoutProxies(target);
     }
 
     private Connection borrow(DataSource pool) throws SQLException {

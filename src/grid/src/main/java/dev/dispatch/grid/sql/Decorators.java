@@ -1,0 +1,71 @@
+package dev.dispatch.grid.sql;
+
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.PropertyAccessor;
+import org.springframework.beans.PropertyAccessorFactory;
+
+/**
+ * Looks through the well-known decorators of a data source. They only log, trace or defer its connections, so the store
+ * may bypass them. Any other decorator stays, and so does a subclass, because it may choose the user or the schema.
+ */
+final class Decorators {
+    /**
+     * The field with the target, by the name of the class. These libraries are optional, and not all of them have a
+     * getter.
+     */
+    private static final Map<String, String> TARGETS = Map.of(
+            "org.springframework.jdbc.datasource.DelegatingDataSource", "targetDataSource",
+            "org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy", "targetDataSource",
+            "org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy", "targetDataSource",
+            "com.github.gavlyukovskiy.boot.jdbc.decorator.DecoratedDataSource", "targetDataSource",
+            "com.p6spy.engine.spy.P6DataSource", "realDataSource",
+            "io.opentelemetry.instrumentation.jdbc.datasource.OpenTelemetryDataSource", "delegate",
+            "net.ttddyy.dsproxy.support.ProxyDataSource", "dataSource",
+            "net.ttddyy.dsproxy.proxy.jdk.DataSourceInvocationHandler", "delegate",
+            "net.ttddyy.dsproxy.proxy.DataSourceProxyLogic", "dataSource");
+
+    /** The hooks by which datasource-proxy can change a statement or a connection. */
+    private static final List<String> HOOKS = List.of(
+            "proxyConfig.queryTransformer", "proxyConfig.parameterTransformer", "proxyConfig.methodListener.listeners");
+
+    /**
+     * The class names of the hooks that change nothing: the defaults, the tracing of methods, and the observations of
+     * Micrometer.
+     */
+    private static final String PASSIVE_HOOK = "net\\.ttddyy\\.(dsproxy\\.\\w+\\.(NoOp|Tracing)|observation\\.).*";
+
+    private Decorators() {}
+
+    /** The first data source in the chain that the store must not bypass. */
+    static DataSource unwrap(DataSource source) {
+        Object target = target(Proxy.isProxyClass(source.getClass()) ? Proxy.getInvocationHandler(source) : source);
+        return target instanceof DataSource inner ? unwrap(inner) : source;
+    }
+
+    /**
+     * Null unless this is a known decorator that changes nothing. Another version of its library may lack the field.
+     */
+    private static @Nullable Object target(Object decorator) {
+        String field = TARGETS.get(decorator.getClass().getName());
+        if (field == null || !HOOKS.stream().allMatch(hook -> isPassive(read(decorator, hook)))) {
+            return null;
+        }
+        Object target = read(decorator, field);
+        return target == null || target instanceof DataSource ? target : target(target);
+    }
+
+    private static boolean isPassive(@Nullable Object hook) {
+        return hook instanceof List<?> several
+                ? several.stream().allMatch(Decorators::isPassive)
+                : hook == null || hook.getClass().getName().matches(PASSIVE_HOOK);
+    }
+
+    private static @Nullable Object read(Object owner, String path) {
+        PropertyAccessor fields = PropertyAccessorFactory.forDirectFieldAccess(owner);
+        return fields.isReadableProperty(path) ? fields.getPropertyValue(path) : null;
+    }
+}
