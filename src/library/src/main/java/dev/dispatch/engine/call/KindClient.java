@@ -100,6 +100,11 @@ public class KindClient<S> implements OutboxRelay.Kind {
         }
     }
 
+    /** Makes the next change of {@code onCommit()} without a transaction warn, because it may be in a reactive one. */
+    public void expectReactiveTransactions() {
+        workers.onCommit.expectReactiveTransactions();
+    }
+
     /** Refuses all further calls with this message. */
     public void refuse(String message) {
         rosters.refuse(message);

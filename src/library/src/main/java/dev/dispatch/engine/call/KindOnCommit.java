@@ -20,6 +20,7 @@ final class KindOnCommit<S> extends DeferredChanges<S> {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final AtomicBoolean hasWarnedOfCallback = new AtomicBoolean();
+    private final AtomicBoolean warnsOfReactiveTransactions = new AtomicBoolean();
 
     private volatile @Nullable OutboxWriter outbox;
 
@@ -29,6 +30,10 @@ final class KindOnCommit<S> extends DeferredChanges<S> {
 
     void useOutbox(OutboxWriter writer) {
         outbox = writer;
+    }
+
+    void expectReactiveTransactions() {
+        warnsOfReactiveTransactions.set(true);
     }
 
     @Override
@@ -44,6 +49,11 @@ final class KindOnCommit<S> extends DeferredChanges<S> {
         }
         workers.rosters.requireOpen();
         if (!isFollowed) {
+            if (warnsOfReactiveTransactions.compareAndSet(true, false)) {
+                log.warn(
+                        "onCommit() of {} found no transaction, and cannot see a reactive one; its change takes effect at once, even if a reactive transaction rolls back",
+                        kind);
+            }
             if (writer == null || !writer.addBehindOthers(row)) {
                 plainCall.run();
             }

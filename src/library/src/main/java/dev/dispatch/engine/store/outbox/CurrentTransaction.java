@@ -1,6 +1,9 @@
 package dev.dispatch.engine.store.outbox;
 
 import java.util.Objects;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
@@ -15,6 +18,15 @@ public final class CurrentTransaction {
             CurrentTransaction.class.getClassLoader());
 
     private CurrentTransaction() {}
+
+    /** Whether the application has a manager of reactive transactions. No thread knows of those. Creates no bean. */
+    public static boolean mayBeReactive(ListableBeanFactory application) {
+        return ARE_PRESENT
+                && BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
+                                        application, ReactiveTransactionManager.class, true, false)
+                                .length
+                        > 0;
+    }
 
     /** False in listeners after the completion, although the connection is still bound. */
     private static boolean isActive() {
