@@ -227,7 +227,8 @@ public class MysqlDialect extends Dialect {
             case 1046 -> "%s has no schema (%s); name one in its URL";
             case 1021, 1114 -> DISK_FULL;
             case 1064, 1273 ->
-                "%s does not understand a statement (%s); Dispatch needs MySQL 8.0.19 or MariaDB 10.6, or later";
+                "%s does not understand a statement (%s); Dispatch needs MySQL 8.0.19 or MariaDB 10.6, or later. "
+                        + "A proxy in front of MariaDB must report that server's version; in ProxySQL, set mysql-server_version";
             default -> null;
         };
     }

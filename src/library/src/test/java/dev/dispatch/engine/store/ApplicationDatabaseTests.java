@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.WorkerRoster;
@@ -26,6 +29,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -51,6 +55,7 @@ import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -494,6 +499,21 @@ class ApplicationDatabaseTests {
         save(table, "Ada");
 
         assertThat(names(url)).containsExactly("Ada", "ada", "🦸");
+    }
+
+    /** ProxySQL greets each client as this MySQL, whatever its servers are. */
+    @ParameterizedTest
+    @DatabaseSource({"MARIADB"})
+    void refusalNamesAProxyThatPresentsMariadbAsMysql(TestDatabase database) throws SQLException {
+        try (Connection real = connect(database.create(folder)).getConnection()) {
+            DatabaseMetaData greeting = mock(DatabaseMetaData.class, delegatesTo(real.getMetaData()));
+            doReturn("8.0.11").when(greeting).getDatabaseProductVersion();
+            Connection proxied = mock(Connection.class, delegatesTo(real));
+            doReturn(greeting).when(proxied).getMetaData();
+
+            assertThat(failure(true, () -> save(opened(new SingleConnectionDataSource(proxied, true)), "Ada")))
+                    .endsWith("in ProxySQL, set mysql-server_version");
+        }
     }
 
     @ParameterizedTest
