@@ -41,6 +41,7 @@ final class Clients {
     private long oldest;
     private long lastChecked;
     private boolean isPaused;
+    private boolean sendsMessages;
 
     /**
      * An acknowledged change.
@@ -49,6 +50,11 @@ final class Clients {
      * @param isPresent false if the change has removed the fact
      */
     record Change(Instance instance, String fact, boolean isPresent, long sentAt, long acknowledgedAt) {}
+
+    /** From now on, a message makes half of the updates. */
+    synchronized void sendMessagesToo() {
+        sendsMessages = true;
+    }
 
     /** Sends one change, and does not wait. A change that fails may or may not have happened. */
     synchronized void change(Instance instance) {
@@ -87,7 +93,8 @@ final class Clients {
         long entry = ++last;
         long now = System.currentTimeMillis();
         String ledger = LEDGERS.get(random.nextInt(UPDATED_LEDGERS));
-        return send(instance, "update %s %d %d %d".formatted(ledger, entry, copies, oldest), answer -> {
+        String call = sendsMessages && random.nextBoolean() ? "append" : "update";
+        return send(instance, "%s %s %d %d %d".formatted(call, ledger, entry, copies, oldest), answer -> {
             expect(new Change(instance, "" + entry, true, now, answer.time()));
             stored.add(new Turns.Stored(ledger, Long.parseLong(answer.text()), answer.time()));
         });

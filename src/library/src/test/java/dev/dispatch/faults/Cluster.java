@@ -45,6 +45,10 @@ class Cluster implements AutoCloseable {
     private final Setup setup;
     private final List<String> java;
     private final Path folder;
+
+    /** The hosts in the URL of the database. */
+    private final List<Host> servers = new ArrayList<>();
+
     private Host databaseHost = network.add();
     private DatabaseServer database;
     private @Nullable Instance ofOtherVersion;
@@ -58,6 +62,10 @@ class Cluster implements AutoCloseable {
     Cluster(Setup setup, List<String> java, Path folder) throws IOException {
         this.setup = setup;
         this.database = setup.database().start(databaseHost);
+        servers.add(databaseHost);
+        if (setup.database() == Setup.Database.POSTGRESQL_PAIR) {
+            servers.add(network.add());
+        }
         this.java = java;
         this.folder = Files.createDirectories(folder);
         var unused = load.scheduleWithFixedDelay(
@@ -114,7 +122,9 @@ class Cluster implements AutoCloseable {
     /** Starts an instance with another command than that of the cluster. */
     Instance start(List<String> program, Host host, String... settings) throws IOException {
         List<String> command = new ArrayList<>(program);
-        command.add("--url=" + setup.database().url(databaseHost));
+        List<String> addresses = servers.stream().map(Host::address).toList();
+        command.add("--url=" + setup.database().url(addresses));
+        command.add("--servers=" + String.join(",", addresses));
         command.addAll(List.of(settings));
         Instance instance = new Instance(host, command, folder.resolve(started.size() + 1 + ".log"), turns);
         started.add(instance);
@@ -186,6 +196,34 @@ class Cluster implements AutoCloseable {
         standby.promote();
         network.plug(twin);
         return time;
+    }
+
+    /**
+     * Starts a synchronous standby on the other host of the URL. Then drops all packets between the primary and the
+     * instances, and promotes the standby. Returns when the primary went silent.
+     */
+    long promoteStandby() throws IOException {
+        PostgresqlServer primary = (PostgresqlServer) database;
+        Host other = servers.get(1 - servers.indexOf(databaseHost));
+        try {
+            PostgresqlServer standby = primary.standbyIn(other.launcher());
+            database = standby;
+            primary.query("ALTER SYSTEM SET synchronous_standby_names = '*'");
+            primary.query("SELECT pg_reload_conf()");
+            await(
+                    "the standby was synchronous",
+                    () -> primary.query("SELECT sync_state FROM pg_stat_replication")
+                            .contains("sync"));
+            Run.holdUntil(System.currentTimeMillis() + 3_000); // for calls that depend on the standby
+            network.cut(List.of(databaseHost), Run.hosts(instances));
+            long time = note("Lost the primary");
+            databaseHost = other;
+            standby.promote();
+            note("Promoted the standby");
+            return time;
+        } finally {
+            primary.delete();
+        }
     }
 
     /** Waits until all instances are ready and healthy, and count each other as members. Returns that time. */

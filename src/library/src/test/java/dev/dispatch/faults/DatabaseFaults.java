@@ -17,6 +17,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Takes the database away, breaks commits, and sets the database back in time. */
 record DatabaseFaults(Run run, Cluster cluster, Row row) {
+    /** A save waits for 30 s, and the next connection tries the dead host for 5 s. */
+    private static final int AFTER_LOST_PRIMARY = 45;
+
     /** Breaks two commits of each instance. */
     void breakCommits(Fault fault) throws IOException {
         for (int round = 0; round < 2; round++) {
@@ -78,6 +81,38 @@ record DatabaseFaults(Run run, Cluster cluster, Row row) {
     void failOver() throws IOException {
         awaitGoingOn(cluster.failOver());
         admitNewcomer();
+    }
+
+    /**
+     * The machine of the primary goes silent under calls and messages. It stays so until each instance has stored a
+     * change again.
+     */
+    void losePrimary() throws IOException {
+        cluster.clients().sendMessagesToo();
+        Instance first = cluster.instances().get(0);
+        first.ask("stored"); // fills its pool with connections to the primary
+        long fault = cluster.promoteStandby();
+        cluster.await(
+                "the pool of an application had found the new primary",
+                () -> first.send("stored")
+                        .handle((answer, failure) -> failure == null)
+                        .join());
+        row.remark("the pool of an application answered after %d s".formatted((currentTimeMillis() - fault) / 1_000));
+        long durable = fault;
+        for (Instance instance : cluster.instances()) {
+            cluster.await(
+                    instance + " had stored a change",
+                    () -> cluster.clients().acknowledgedAt(List.of(instance), fault) != Long.MAX_VALUE);
+            durable = Math.max(durable, cluster.clients().acknowledgedAt(List.of(instance), fault));
+        }
+        run.wentOnAfter(
+                Math.max(durable, run.awaitGoingOn(fault, List.of(cluster.instances()))) - fault, AFTER_LOST_PRIMARY);
+        cluster.awaitWhole();
+        for (Instance instance : cluster.instances()) {
+            // Otherwise the instances could hide a loss, by saving their workers again
+            row.require(!instance.hasLogged("has gone back in time"), "the standby lacked a commit");
+        }
+        cluster.network().heal();
     }
 
     /** The applications hold all connections that they can get, for more than 30 s. */

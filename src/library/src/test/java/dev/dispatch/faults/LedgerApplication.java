@@ -9,9 +9,10 @@ import com.hazelcast.internal.partition.IPartition;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.grid.member.Retry;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
-import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.sql.Connection;
@@ -73,6 +74,20 @@ class LedgerApplication {
         }
     }
 
+    /** An update as a message. */
+    record Append(long entry, int copies, long oldest) implements WorkerMessage<Ledger> {
+        static Append of(List<String> arguments) {
+            return new Append(
+                    Long.parseLong(arguments.get(1)),
+                    Integer.parseInt(arguments.get(2)),
+                    Long.parseLong(arguments.get(3)));
+        }
+
+        Ledger applyTo(Ledger ledger) {
+            return ledger.with(entry, copies, oldest);
+        }
+    }
+
     public static void main(String[] arguments) {
         HarnessPipe.run(LedgerApplication.class, new LedgerApplication()::answer, arguments);
     }
@@ -94,8 +109,13 @@ class LedgerApplication {
     }
 
     @Bean
-    Worker<Ledger> ledgers() {
-        return new Worker<>() {
+    Receiver<Ledger, Append> ledgers() {
+        return new Receiver<>() {
+            @Override
+            public Ledger receive(Ledger ledger, Append append, Turn turn) {
+                return append.applyTo(ledger);
+            }
+
             @Override
             public Ledger turn(Ledger ledger, Turn turn) {
                 STALL.pass();
@@ -129,13 +149,9 @@ class LedgerApplication {
             case "enlist" -> ledgers.enlist(arguments.get(0), Ledger.empty(true));
             case "terminate" -> ledgers.terminate(arguments.get(0));
             case "update" ->
-                ledgers.update(
-                                arguments.get(0),
-                                ledger -> ledger.with(
-                                        Long.parseLong(arguments.get(1)),
-                                        Integer.parseInt(arguments.get(2)),
-                                        Long.parseLong(arguments.get(3))))
-                        .turns();
+                ledgers.update(arguments.get(0), Append.of(arguments)::applyTo).turns();
+            case "append" ->
+                ledgers.call(arguments.get(0), Append.of(arguments)).turns();
             case "list" ->
                 RETRY.invoke(() -> ledgers.stream()
                         .map(worker -> facts(worker.name(), worker.state()))

@@ -1,9 +1,11 @@
 package dev.dispatch.faults;
 
 import static dev.dispatch.faults.Setup.postgresql;
+import static dev.dispatch.faults.Setup.postgresqlPair;
 
 import dev.dispatch.faults.FaultyConnection.Fault;
 import dev.dispatch.testing.Network;
+import dev.dispatch.testing.PostgresqlServer;
 import java.util.List;
 import java.util.Locale;
 import org.springframework.util.function.ThrowingConsumer;
@@ -37,6 +39,14 @@ enum Scenario {
     POOL_EXHAUSTED(postgresql(3), run -> run.database().exhaustPools()),
     DATABASE_AND_ONE_LOST(postgresql(3), run -> run.database().loseWithInstance()),
     FAILOVER(postgresql(3), run -> run.database().failOver()),
+    PRIMARY_LOST(postgresqlPair(), run -> run.database().losePrimary()),
+    PRIMARY_LOST_WITH_STORE_URL(
+            postgresqlPair(
+                    "--dispatch.store.type=",
+                    "--dispatch.store.url=jdbc:postgresql://${servers}/postgres",
+                    "--dispatch.store.username=" + PostgresqlServer.USER,
+                    "--dispatch.store.password=" + PostgresqlServer.PASSWORD),
+            run -> run.database().losePrimary()),
     KILL_ONLY(postgresql(1), run -> run.processes().restartAll(true)),
     KILL_ONLY_NEW_ADDRESS(postgresql(1), run -> run.processes().restartAll(false)),
     KILL_ALL_NEW_ADDRESSES(postgresql(3), run -> run.processes().restartAll(false)),

@@ -18,6 +18,9 @@ record Setup(Database database, int instances, List<String> settings) {
 
     enum Database {
         POSTGRESQL("jdbc:postgresql://%s/postgres"),
+        /** Has a second host, for a standby. The URL is the one that the manual recommends for a pool. */
+        POSTGRESQL_PAIR(
+                "jdbc:postgresql://%s/postgres?targetServerType=primary&loadBalanceHosts=true&connectTimeout=3"),
         MYSQL("jdbc:mysql://%s/ledgers?createDatabaseIfNotExist=true&allowPublicKeyRetrieval=true"),
         MARIADB("jdbc:mariadb:sequential://%s/ledgers?createDatabaseIfNotExist=true");
 
@@ -29,14 +32,10 @@ record Setup(Database database, int instances, List<String> settings) {
 
         DatabaseServer start(Network.Host host) throws IOException {
             return switch (this) {
-                case POSTGRESQL -> PostgresqlServer.in(host.launcher());
+                case POSTGRESQL, POSTGRESQL_PAIR -> PostgresqlServer.in(host.launcher());
                 case MYSQL -> MysqlServer.in(host.launcher());
                 case MARIADB -> MysqlServer.mariadbIn(host.launcher(), host.number());
             };
-        }
-
-        String url(Network.Host host) {
-            return url(List.of(host.address()));
         }
 
         /** The driver tries the addresses in this order. */
@@ -49,7 +48,16 @@ record Setup(Database database, int instances, List<String> settings) {
         return new Setup(Database.POSTGRESQL, instances, List.of(settings));
     }
 
+    /** Three instances, whose calls are durable or fail. A setting can name both hosts as <code>${servers}</code>. */
+    static Setup postgresqlPair(String... settings) {
+        return new Setup(
+                Database.POSTGRESQL_PAIR,
+                3,
+                Stream.concat(Stream.of("--dispatch.store.acknowledge=stored"), Stream.of(settings))
+                        .toList());
+    }
+
     String title() {
-        return database.name().toLowerCase(Locale.ROOT) + "-" + instances;
+        return database.name().toLowerCase(Locale.ROOT).replace('_', '-') + "-" + instances;
     }
 }
