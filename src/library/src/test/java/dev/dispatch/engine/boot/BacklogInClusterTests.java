@@ -33,16 +33,16 @@ class BacklogInClusterTests {
             Workers<String> accounts = DeviceApplication.workers(application, "accounts");
             accounts.enlist("Ada", "idle");
             BacklogApplication.enlist(accounts, 100, BacklogApplication.LOCKING);
-            InstanceSurvey delays =
+            InstanceSurvey survey =
                     application.getBean(WorkerEngine.class).runningKinds().survey();
-            await().untilAsserted(() -> assertThat(delays.delays())
+            await().untilAsserted(() -> assertThat(survey.delays())
                     .anyMatch(delay -> !delay.connections().isEmpty()));
             List<Long> ticks =
                     application.getBean(BacklogApplication.Ticker.class).ticks();
             int ticksBefore = ticks.size();
             accounts.enlist("Bob", BacklogApplication.LOCKING);
             var bob = CompletableFuture.supplyAsync(() -> accounts.call("Bob", new BacklogApplication.Deposit()));
-            await().untilAsserted(() -> assertThat(delays.delays())
+            await().untilAsserted(() -> assertThat(survey.delays())
                     .flatMap(Delay::connections)
                     .anyMatch(wait -> wait.worker().equals("Bob")));
 
@@ -64,9 +64,9 @@ class BacklogInClusterTests {
             BacklogApplication.enlist(accounts, 4_000, DUE);
             accounts.enlist("Ada", "idle");
             accounts.enlist("Bob", DUE);
-            InstanceSurvey delays =
+            InstanceSurvey survey =
                     second.getBean(WorkerEngine.class).runningKinds().survey();
-            await().untilAsserted(() -> assertThat(delays.delays())
+            await().untilAsserted(() -> assertThat(survey.delays())
                     .hasSize(2)
                     .allSatisfy(delay -> assertThat(delay.reason()).contains("dispatch.workers.accounts.limit")));
 
