@@ -50,6 +50,7 @@ export function drawBars(svg, values) {
 
 function draw(figure, { name, title, format, headline, period, unit = "" }) {
   const values = minutes.map((minute) => minute[name]);
+  const isHeldBack = name === "backlog" && kind.isPaused;
   const last = values.length - 1;
   const peak = Math.max(...values);
   drawBars($("svg", figure), values);
@@ -59,7 +60,7 @@ function draw(figure, { name, title, format, headline, period, unit = "" }) {
   const when = index === last ? "in this minute so far" : `at ${clock(minutes[index].at)}`;
   write($("h2", figure), name === "turns" && kind.receives ? "Turns and messages" : title);
   write($("strong", figure), format(cursor === null ? headline(values) : values[index]));
-  write($(".note", figure), cursor === null ? period : when);
+  write($(".note", figure), cursor !== null ? when : isHeldBack ? "waiting now" : period);
   write($(".scale", figure), peak ? format(peak) + unit : "");
   write($(".axis", figure).children[0], clock(minutes[0].at));
   write($(".axis", figure).children[1], clock(minutes[Math.floor(values.length / 2)].at));

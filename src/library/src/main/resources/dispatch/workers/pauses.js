@@ -10,7 +10,7 @@ const ACTIONS = {
     done: "Paused",
     consequence: "No turn or message of this kind begins, not even for a new worker. Running ones end first. Sent messages wait, but the application’s calls that wait for a result are refused.",
   },
-  resume: { verb: "Resume", done: "Resumed", consequence: "Missed turns and waiting messages begin at once. Workers that were paused themselves stay paused." },
+  resume: { verb: "Resume", done: "Resumed", consequence: "Missed turns and waiting messages begin at once. Workers that you paused individually stay paused." },
 };
 
 /** During a deploy, an instance of an earlier version can answer. */

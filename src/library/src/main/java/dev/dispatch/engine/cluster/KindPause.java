@@ -6,6 +6,5 @@ import java.time.Instant;
  * The latest decision of an operator to pause or resume a whole kind.
  *
  * @param user empty if that is unknown
- * @param isLifted true if the operator has resumed the kind
  */
-public record KindPause(String kind, String user, Instant at, boolean isLifted) {}
+public record KindPause(String kind, String user, Instant at, boolean isResumed) {}

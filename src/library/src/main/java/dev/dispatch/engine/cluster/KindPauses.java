@@ -80,7 +80,13 @@ public final class KindPauses {
                 .filter(ProtocolFeature.KIND_PAUSE::isKnownTo)
                 .findFirst()
                 .ifPresent(oldest -> exchangeWith(oldest)
-                        .completeOnTimeout(null, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                        .exceptionally(failure -> {
+                            log.warn(
+                                    "{} has not said which kinds are paused; all run here until an instance does",
+                                    oldest.getAddress());
+                            return null;
+                        })
                         .join());
     }
 
@@ -90,7 +96,7 @@ public final class KindPauses {
         listener.accept(find(kind));
     }
 
-    /** Pauses or resumes a kind. A second pause keeps the user and the time of the first. */
+    /** Pauses or resumes a kind. A second pause replaces the user and the time of the first. */
     public void set(String kind, boolean isPaused, String user) {
         KindPause change = decide(kind, isPaused, user);
         store.accept(change);
@@ -102,9 +108,6 @@ public final class KindPauses {
 
     private synchronized KindPause decide(String kind, boolean isPaused, String user) {
         KindPause last = latest.get(kind);
-        if (isPaused && last != null && !last.isLifted()) {
-            return last;
-        }
         long time = Math.max(clusterClock.millis(), last == null ? 0 : last.at().toEpochMilli() + 1);
         return new KindPause(kind, user, Instant.ofEpochMilli(time), !isPaused);
     }
@@ -137,7 +140,7 @@ public final class KindPauses {
 
     private @Nullable KindPause find(String kind) {
         KindPause last = latest.get(kind);
-        return last == null || last.isLifted() ? null : last;
+        return last == null || last.isResumed() ? null : last;
     }
 
     private synchronized Known known() {

@@ -27,7 +27,7 @@ public final class PauseTable {
 
     private final Database database;
 
-    /** Not that of the {@link StoreReader}, because a pause must not wait for a slow list. */
+    /** Keeps the tenant and the interrupts of a caller away from the connection. */
     private final LookupThread thread;
 
     PauseTable(Database database) {
@@ -49,7 +49,7 @@ public final class PauseTable {
     }
 
     /**
-     * Writes a pause, or deletes a lifted one.
+     * Writes a pause, or deletes it if the kind is resumed.
      *
      * @throws WorkersUnavailableException if the database fails, or does not answer within 10 s
      */
@@ -63,7 +63,7 @@ public final class PauseTable {
 
     private boolean write(StatementPipeline pipeline, KindPause pause) {
         String name = PREFIX + pause.kind();
-        if (pause.isLifted()) {
+        if (pause.isResumed()) {
             database.dialect().deleteByKey(pipeline, UPSERT, Collections.singletonList(new Object[] {name}));
         } else {
             @Nullable Object[] row = {name, pause.at().toEpochMilli(), " ", EscapedText.escape(pause.user())};

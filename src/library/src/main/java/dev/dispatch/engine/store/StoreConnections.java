@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * lookup. None of them connects before it is used.
  *
  * @param saves loads and saves rosters, and reads the outbox
- * @param heartbeats serves the {@link InstanceTable}, with a short timeout
- * @param lookups serves the {@link StoreReader} and the {@link PauseTable}
+ * @param heartbeats serves the {@link InstanceTable}, with a short timeout. The {@link PauseTable} uses this open
+ *     connection too, because the server may be full in an incident
+ * @param lookups serves the {@link StoreReader}
  * @param keys serves the {@link KeyLookups} and {@link StoreReader#findEnded}, with a short timeout
  * @param borrowedPool the bean of the application that lends these connections; null if the store opens them itself
  */

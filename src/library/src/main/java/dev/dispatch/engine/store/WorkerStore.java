@@ -82,7 +82,7 @@ public final class WorkerStore {
         this.instances = new InstanceTable(new WorkerSchema(connections.heartbeats(), settings.initializeSchema()));
         this.reader = new StoreReader(connections.lookups(), connections.keys());
         this.keys = new KeyLookups(connections.keys(), status::outage);
-        this.pauses = new PauseTable(connections.lookups());
+        this.pauses = new PauseTable(connections.heartbeats());
     }
 
     /**

@@ -442,7 +442,10 @@ public final class TurnLoop<S> {
         links.forEach(link -> link.interrupt(reason));
     }
 
-    /** Begins no attempt during a pause of the kind, in any phase. Null ends the pause. The calls must not overlap. */
+    /**
+     * Begins no attempt during a pause of the kind, in any phase. Null ends the pause. Only one thread at a time may
+     * call this method.
+     */
     public void setPause(@Nullable KindPause pause) {
         metrics.setPause(pause);
         if (isPaused != (pause != null)) {

@@ -57,7 +57,7 @@ class KindPauseInClusterTests {
         assertThat(post(second, "wallets/pause", "ada", "{}"))
                 .hasBodyTextEqualTo("{\"paused\":true,\"partial\":false}");
         await().until(() -> pauseSeconds(first) > 0);
-        assertThat(post(first, "wallets/pause", "bob", "")).hasStatusOk();
+        assertThat(post(first, "wallets/pause", "ada", "")).hasStatusOk();
         NAMES.forEach(name -> wallets(first).send(name, new Deposit("sent", 1)));
         first.close();
         ConfigurableApplicationContext third = start("none");

@@ -19,7 +19,7 @@ class PauseTableTests {
 
     @ParameterizedTest
     @DatabaseSource
-    void pauseStaysUntilItIsLiftedAndOutlivesAChangeOfTheSecret(TestDatabase type, @TempDir Path folder) {
+    void pauseStaysUntilTheKindIsResumedAndOutlivesAChangeOfTheSecret(TestDatabase type, @TempDir Path folder) {
         Database database =
                 stores.opened(TestDatabase.connect(type.create(folder))).database();
         InstanceTable rows = new InstanceTable(new WorkerSchema(database, true));
