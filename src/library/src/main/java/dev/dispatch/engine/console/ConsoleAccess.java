@@ -31,7 +31,7 @@ public record ConsoleAccess(String role, String readOnlyRole, boolean local, boo
         if (mayChange(request)) {
             return null;
         }
-        if (!readOnlyRole.isEmpty() && hasRole(request, readOnlyRole)) {
+        if (hasReadOnlyRole(request)) {
             return READS.contains(request.getMethod())
                     ? null
                     : "Your user may only read; changes need the role " + role;
@@ -46,7 +46,11 @@ public record ConsoleAccess(String role, String readOnlyRole, boolean local, boo
     }
 
     boolean mayChange(HttpServletRequest request) throws IOException {
-        return hasRole(request, role) || (local && !forwardsHeaders && isDirect(request));
+        return hasRole(request, role) || (local && !forwardsHeaders && isDirect(request) && !hasReadOnlyRole(request));
+    }
+
+    private boolean hasReadOnlyRole(HttpServletRequest request) {
+        return !readOnlyRole.isEmpty() && hasRole(request, readOnlyRole);
     }
 
     private static boolean hasRole(HttpServletRequest request, String needed) {

@@ -98,11 +98,12 @@ class ConsoleAccessTests {
     })
     void readOnlyRoleMayChangeNothing(String method, String path) {
         Consumer<MockHttpServletRequest> change = user("SUPPORT").andThen(request -> {
+            request.setRemoteAddr("127.0.0.1");
             request.setMethod(method);
             request.setRequestURI("/dispatch/api/" + path);
         });
 
-        assertThat(refusal(change, "dispatch.web.read-only-role=SUPPORT"))
+        assertThat(refusal(change, LOCAL, "dispatch.web.read-only-role=SUPPORT"))
                 .contains("may only read; changes need the role DISPATCH");
     }
 
