@@ -6,6 +6,8 @@ import { ago, capital, count, fromNow, indented, number, shortened, time } from 
 
 const PAGE_SIZE = 10;
 const DEBOUNCE_MILLIS = 250;
+/** A search of the JSON reads all dead letters in the application's database, so it is refreshed less often. */
+const SEARCH_MILLIS = 15_000;
 /** The API lists no more dead letters. */
 const MAX_LISTED = 10_000;
 const EMPTY = { content: [], page: { number: 0, totalElements: 0, totalPages: 0 } };
@@ -136,7 +138,7 @@ export function messageList(list, kindName, name, refresh) {
   return async (latest, isEmpty) => {
     kind = latest;
     const asked = view;
-    const answer = isEmpty ? EMPTY : await get(path + queryOf({ name, ...asked, size: PAGE_SIZE })).catch((problem) => {
+    const answer = isEmpty ? EMPTY : await get(path + queryOf({ name, ...asked, size: PAGE_SIZE }), asked.body ? SEARCH_MILLIS : 0).catch((problem) => {
       if (!asked.body) throw problem;
       return { ...EMPTY, problem }; // the search needs the store and this version at all instances, but the rest of the page does not
     });
