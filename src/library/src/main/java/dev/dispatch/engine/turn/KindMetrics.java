@@ -182,7 +182,7 @@ final class KindMetrics {
         maxLatenessMillis = 0;
     }
 
-    /** Counts a delivered result if it fails a call. That leaves no failing worker and no dead letter, so nothing else shows it. */
+    /** Counts a delivered result if it fails a call. Such a failure leaves no failing worker and no dead letter. */
     void countIfFailedCall(RunningTurn<?> turn, long now) {
         Message message = turn.message();
         TurnResult result = turn.result();
@@ -197,7 +197,7 @@ final class KindMetrics {
         }
     }
 
-    /** The causes that have occurred within the last hour. Each group counts calls instead of workers. Any thread may ask. */
+    /** The causes of the last hour. Each group counts calls instead of workers. Any thread may ask. */
     Stream<FailureGroup> failedCalls(long now) {
         return causesOfFailedCalls.stream().filter(each -> now - each.lastAt() < KEEP_CAUSE_MILLIS);
     }

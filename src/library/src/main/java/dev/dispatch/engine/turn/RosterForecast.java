@@ -30,7 +30,7 @@ final class RosterForecast {
         return nextTurnAt;
     }
 
-    /** Orders the rosters. Unlike {@link #nextTurnAt}, it keeps an announced time that is past, so that urgent work goes first. */
+    /** Orders the rosters. Unlike {@link #nextTurnAt}, it keeps a past time, so that urgent work goes first. */
     long oldestDeadline() {
         return Math.min(nextTurnAt, oldestAnnouncedAt);
     }
