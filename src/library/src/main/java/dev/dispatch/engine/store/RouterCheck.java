@@ -1,6 +1,7 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.grid.sql.Database;
+import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -9,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,7 +24,7 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
  * schema. So the check looks for the heartbeat of this instance. Thread-safe.
  */
 final class RouterCheck {
-    private static final Logger log = LoggerFactory.getLogger(RouterCheck.class);
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     /** Connections with the same address reach the same database. */
     record Address(@Nullable String url, @Nullable String catalog) {
@@ -35,6 +37,7 @@ final class RouterCheck {
     private final Database store;
     private final StoreReader reader;
     private final UUID process;
+    private final LongSupplier lastHeartbeat;
 
     /** Only hits are cached, because the row of this instance can be missing for a while. */
     private final Set<Address> ofStore = ConcurrentHashMap.newKeySet();
@@ -42,11 +45,12 @@ final class RouterCheck {
     /** The addresses at which the user may read the table of the instances. */
     private final Set<Address> withHeartbeats = ConcurrentHashMap.newKeySet();
 
-    /** Does not connect. */
-    RouterCheck(Database store, StoreReader reader, UUID process) {
+    /** Does not connect. {@code lastHeartbeat} is a time of the database, or 0 before the first heartbeat. */
+    RouterCheck(Database store, StoreReader reader, UUID process, LongSupplier lastHeartbeat) {
         this.store = store;
         this.reader = reader;
         this.process = process;
+        this.lastHeartbeat = lastHeartbeat;
     }
 
     static boolean isRouter(DataSource bean) {
@@ -73,7 +77,8 @@ final class RouterCheck {
      * @throws WorkersUnavailableException if the store has never answered, and does not answer now
      */
     boolean reachesStore(JdbcTemplate caller) {
-        if (ofStore.isEmpty()) {
+        // This lookup needs a second connection, for which the caller would wait in vain in a full pool
+        if (ofStore.isEmpty() && lastHeartbeat.getAsLong() == 0) {
             ofStore.add(reader.address());
         }
         Address address = Address.of(caller);
@@ -88,14 +93,24 @@ final class RouterCheck {
         if (!withHeartbeats.contains(address)) {
             List<String> tables = store.accessibleTables(caller);
             if (!tables.contains("dispatch_instances")) {
-                return tables.contains("dispatch_outbox"); // somebody has granted this user just that table
+                return isTrusted(tables);
             }
             withHeartbeats.add(address);
         }
-        // A copy of the store has the row too, but with an old heartbeat
-        String select = "SELECT process FROM dispatch_instances WHERE process = ? AND seen_at > %s - %s"
-                .formatted(store.dialect().now(), HeartbeatTimes.DEAD_AFTER.toMillis());
-        return !caller.queryForList(store.qualify(select), String.class, process.toString())
+        // A copy of the store has the row too, but with an old heartbeat. In an outage, the store itself has no new one
+        String select = "SELECT process FROM dispatch_instances WHERE process = ? AND seen_at > ?";
+        long since = lastHeartbeat.getAsLong() - HeartbeatTimes.DEAD_AFTER.toMillis();
+        return !caller.queryForList(store.qualify(select), String.class, process.toString(), since)
                 .isEmpty();
+    }
+
+    /** A user who was granted just the outbox probably has the store's database. */
+    private static boolean isTrusted(List<String> tables) {
+        boolean hasOutbox = tables.contains("dispatch_outbox");
+        if (hasOutbox) {
+            log.warn(
+                    "Cannot check that a route of the DataSource leads to the store; if it does not, changes of onCommit() are lost. Grant its user SELECT on dispatch_instances");
+        }
+        return hasOutbox;
     }
 }

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -179,9 +180,9 @@ public final class WorkerStore {
      * Keeps changes out of the outboxes of other databases, if the store is behind a router. {@code process} has a
      * heartbeat in the store.
      */
-    public void checkRoutes(UUID process) {
+    public void checkRoutes(UUID process, LongSupplier lastHeartbeat) {
         if (outbox != null && borrowedPool().filter(RouterCheck::isRouter).isPresent()) {
-            RouterCheck check = new RouterCheck(connections.saves(), reader, process);
+            RouterCheck check = new RouterCheck(connections.saves(), reader, process, lastHeartbeat);
             if (status.failure() == null) {
                 check.prepare();
             }

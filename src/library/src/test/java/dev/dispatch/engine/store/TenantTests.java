@@ -5,9 +5,12 @@ import static dev.dispatch.engine.store.OpenStores.sql;
 import static dev.dispatch.engine.store.TestDatabase.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verifyNoInteractions;
 
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.store.ItemApplication.Item;
+import dev.dispatch.grid.sql.Database;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
@@ -15,6 +18,9 @@ import dev.dispatch.worker.Workers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -137,7 +143,7 @@ class TenantTests {
             await().until(() -> !sql(url).queryForList("SELECT process FROM dispatch_instances")
                     .isEmpty());
             List.of("default", "schema", "clerk").forEach(tenant -> assertChangesArrive(instance, router, tenant));
-            assertThat(log).doesNotContain(WARNING);
+            assertThat(log).doesNotContain(WARNING).containsOnlyOnce("Grant its user SELECT on dispatch_instances");
 
             sql(copy)
                     .update(
@@ -162,6 +168,24 @@ class TenantTests {
         }
 
         assertThat(log).doesNotContain(WARNING);
+    }
+
+    /** The check is not prepared, as after a start during an outage. The last heartbeat is a minute old. */
+    @Test
+    void checkAfterAnOutageNeedsNeitherASecondConnectionNorANewHeartbeat() {
+        String url = databaseWithTables(TestDatabase.POSTGRESQL);
+        Database store = stores.opened(connect(url)).database();
+        UUID process = UUID.randomUUID();
+        new InstanceTable(new WorkerSchema(store, true))
+                .beat(new InstanceTable.Identity(process, "shop", Set.of(), "web-1", "", 1), null);
+        sql(url).update("UPDATE dispatch_instances SET seen_at = seen_at - 60000");
+        Long seenAt = sql(url).queryForObject("SELECT seen_at FROM dispatch_instances", Long.class);
+        StoreReader reader = mock();
+
+        RouterCheck check = new RouterCheck(store, reader, process, () -> Objects.requireNonNull(seenAt));
+
+        assertThat(check.reachesStore(sql(url))).isTrue();
+        verifyNoInteractions(reader);
     }
 
     /** A router without a default needs the tenant of the starting thread. */

@@ -78,6 +78,11 @@ public final class MembershipService implements MemberConfigCustomizer {
         return heartbeat.self.process();
     }
 
+    /** The time of the database at the last heartbeat that it has confirmed; 0 if there is none. */
+    public long lastHeartbeat() {
+        return heartbeat.latest().map(read -> read.seenAt(read.self())).orElse(0L);
+    }
+
     public DatabaseDirectory directory() {
         return directory;
     }
