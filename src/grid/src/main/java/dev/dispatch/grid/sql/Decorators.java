@@ -1,42 +1,57 @@
 package dev.dispatch.grid.sql;
 
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.PropertyAccessor;
 import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Looks through the well-known decorators of a data source. They only log, trace or defer its connections, so the store
  * may bypass them. Any other decorator stays, and so does a subclass, because it may choose the user or the schema.
  */
 final class Decorators {
+    private static final String P6SPY = "com.p6spy.engine.spy.P6DataSource";
+
     /**
      * The field with the target, by the name of the class. These libraries are optional, and not all of them have a
      * getter.
      */
     private static final Map<String, String> TARGETS = Map.of(
-            "org.springframework.jdbc.datasource.DelegatingDataSource", "targetDataSource",
-            "org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy", "targetDataSource",
-            "org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy", "targetDataSource",
-            "com.github.gavlyukovskiy.boot.jdbc.decorator.DecoratedDataSource", "targetDataSource",
-            "com.p6spy.engine.spy.P6DataSource", "realDataSource",
-            "io.opentelemetry.instrumentation.jdbc.datasource.OpenTelemetryDataSource", "delegate",
-            "net.ttddyy.dsproxy.support.ProxyDataSource", "dataSource",
-            "net.ttddyy.dsproxy.proxy.jdk.DataSourceInvocationHandler", "delegate",
-            "net.ttddyy.dsproxy.proxy.DataSourceProxyLogic", "dataSource");
+            "org.springframework.jdbc.datasource.DelegatingDataSource",
+            "targetDataSource",
+            "org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy",
+            "targetDataSource",
+            "org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy",
+            "targetDataSource",
+            "com.github.gavlyukovskiy.boot.jdbc.decorator.DecoratedDataSource",
+            "targetDataSource",
+            P6SPY,
+            "realDataSource",
+            "io.opentelemetry.instrumentation.spring.autoconfigure.internal.instrumentation.jdbc.DataSourcePostProcessor$DataSource$$Wrapper",
+            "delegate",
+            "io.opentelemetry.instrumentation.jdbc.datasource.OpenTelemetryDataSource",
+            "delegate",
+            "net.ttddyy.dsproxy.support.ProxyDataSource",
+            "dataSource",
+            "net.ttddyy.dsproxy.proxy.jdk.DataSourceInvocationHandler",
+            "delegate",
+            "net.ttddyy.dsproxy.proxy.DataSourceProxyLogic",
+            "dataSource");
 
     /** The hooks by which datasource-proxy can change a statement or a connection. */
     private static final List<String> HOOKS = List.of(
             "proxyConfig.queryTransformer", "proxyConfig.parameterTransformer", "proxyConfig.methodListener.listeners");
 
-    /**
-     * The class names of the hooks that change nothing: the defaults, the tracing of methods, and the observations of
-     * Micrometer.
-     */
-    private static final String PASSIVE_HOOK = "net\\.ttddyy\\.(dsproxy\\.\\w+\\.(NoOp|Tracing)|observation\\.).*";
+    /** The class names of the hooks that change nothing: the defaults, loggers and tracers of these libraries. */
+    private static final String PASSIVE_HOOK =
+            "net\\.ttddyy\\.(dsproxy\\.\\w+\\.(NoOp|Tracing)|observation\\.).*|(com\\.p6spy|com\\.github\\.gavlyukovskiy)\\..*";
 
     private Decorators() {}
 
@@ -51,17 +66,40 @@ final class Decorators {
      */
     private static @Nullable Object target(Object decorator) {
         String field = TARGETS.get(decorator.getClass().getName());
-        if (field == null || !HOOKS.stream().allMatch(hook -> isPassive(read(decorator, hook)))) {
+        if (field == null || !isPassive(hooksOf(decorator))) {
             return null;
         }
         Object target = read(decorator, field);
         return target == null || target instanceof DataSource ? target : target(target);
     }
 
+    private static @Nullable Object hooksOf(Object decorator) {
+        if (!decorator.getClass().getName().equals(P6SPY)) {
+            return HOOKS.stream().map(hook -> read(decorator, hook)).toList();
+        }
+        Object factory = read(decorator, "jdbcEventListenerFactory");
+        if (factory == null) { // P6Spy chooses it at the first connection
+            ClassLoader loader = decorator.getClass().getClassLoader();
+            factory = call(
+                    ClassUtils.resolveClassName("com.p6spy.engine.spy.JdbcEventListenerFactoryLoader", loader),
+                    null,
+                    "load");
+        }
+        return call(Objects.requireNonNull(factory).getClass(), factory, "createJdbcEventListener");
+    }
+
+    private static @Nullable Object call(Class<?> type, @Nullable Object owner, String name) {
+        Method method = Objects.requireNonNull(ReflectionUtils.findMethod(type, name));
+        ReflectionUtils.makeAccessible(method);
+        return ReflectionUtils.invokeMethod(method, owner);
+    }
+
     private static boolean isPassive(@Nullable Object hook) {
-        return hook instanceof List<?> several
-                ? several.stream().allMatch(Decorators::isPassive)
-                : hook == null || hook.getClass().getName().matches(PASSIVE_HOOK);
+        if (hook instanceof List<?> several) {
+            return several.stream().allMatch(Decorators::isPassive);
+        }
+        return hook == null
+                || (hook.getClass().getName().matches(PASSIVE_HOOK) && isPassive(read(hook, "eventListeners")));
     }
 
     private static @Nullable Object read(Object owner, String path) {

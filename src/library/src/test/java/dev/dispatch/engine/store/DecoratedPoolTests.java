@@ -5,6 +5,8 @@ import static dev.dispatch.engine.store.OpenStores.save;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
+import com.p6spy.engine.event.CompoundJdbcEventListener;
+import com.p6spy.engine.event.JdbcEventListener;
 import com.p6spy.engine.spy.P6DataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.grid.sql.ApplicationDatabase;
@@ -73,6 +75,12 @@ class DecoratedPoolTests {
     static Stream<Named<UnaryOperator<DataSource>>> changing() {
         return Stream.of(
                 named("a subclass", pool -> new ProxyDataSource(pool) {}),
+                named("a listener of P6Spy", pool -> {
+                    P6DataSource spy = new P6DataSource(pool);
+                    spy.setJdbcEventListenerFactory(
+                            () -> new CompoundJdbcEventListener(List.of(new JdbcEventListener() {})));
+                    return spy;
+                }),
                 named(
                         "a transformer",
                         pool -> ProxyDataSourceBuilder.create(pool)
