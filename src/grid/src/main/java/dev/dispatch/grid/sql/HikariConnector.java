@@ -37,6 +37,8 @@ final class HikariConnector {
     private static final Pattern PRIVATE =
             Pattern.compile("jdbc:sqlite:(|:memory:.*|file::memory:.*|.*mode=memory.*)|jdbc:h2:mem:(;.*)?");
 
+    private static final Pattern SEVERAL_MYSQL_HOSTS = Pattern.compile("jdbc:mysql://[^/?(]+,");
+
     /** The pool logs in ahead of time, so its own timeout can be shorter than a login. */
     private static final long MIN_LOGIN_MILLIS = 5_000;
 
@@ -105,6 +107,7 @@ final class HikariConnector {
             if (cause instanceof SQLException failure) {
                 throw failure;
             }
+            hosts.skipLatest();
             throw new SQLTransientConnectionException(
                     cause instanceof TimeoutException ? "no answer within " + millis + " ms" : String.valueOf(cause),
                     cause);
@@ -181,6 +184,10 @@ final class HikariConnector {
             // After each 50 statements, Connector/J would block one until it has given up its dead first host again
             settings.setProperty("queriesBeforeRetrySource", "0");
             settings.setProperty("secondsBeforeRetrySource", "0");
+        }
+        if (SEVERAL_MYSQL_HOSTS.matcher(url).lookingAt() && !all.contains("connectTimeout")) {
+            // Otherwise each new connection would wait 30 s for a dead first host, and heartbeats would stop
+            settings.setProperty("connectTimeout", "3000");
         }
         return new DriverDataSource(url, pool.getDriverClassName(), settings, login.getUsername(), login.getPassword());
     }

@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,7 +34,12 @@ final class PostgresqlHosts {
      * The index of the host that gave the last connection. It comes first, so that a dead host delays only one
      * connection.
      */
-    private volatile int latest;
+    private final AtomicInteger latest = new AtomicInteger();
+
+    /** Makes the next connection begin with another host, because a host can accept a connection and then hang. */
+    void skipLatest() {
+        latest.incrementAndGet();
+    }
 
     /**
      * Returns a connection to a host that accepts writes, or else to one that answers. Any other URL goes to the driver
@@ -51,7 +57,7 @@ final class PostgresqlHosts {
                 .toList();
         Connection found = null;
         List<SQLException> failures = new ArrayList<>();
-        int first = latest;
+        int first = latest.get();
         for (int step = 0; step < urls.size(); step++) {
             int index = (first + step) % urls.size();
             Connection connection = null;
@@ -60,7 +66,7 @@ final class PostgresqlHosts {
                 boolean isPrimary = acceptsWrites(connection);
                 JdbcUtils.closeConnection(found);
                 found = connection;
-                latest = index;
+                latest.set(index);
                 if (isPrimary) {
                     break;
                 }

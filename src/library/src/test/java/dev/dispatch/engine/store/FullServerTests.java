@@ -72,9 +72,11 @@ class FullServerTests {
     @DatabaseSource({"MYSQL | jdbc:mysql", "MYSQL | jdbc:mariadb", "MARIADB | jdbc:mariadb", "MARIADB | jdbc:mysql"})
     void fullServerIsAnOutage(TestDatabase database, String driver) {
         String url = database.create(Path.of("")).replaceFirst("jdbc:\\w+", driver);
-        takeAll(url, PostgresqlServer.USER);
 
-        assertThat(stores.store(stores.pool(url)).status().failure()).contains("Too many connections");
+        await().untilAsserted(() -> {
+            takeAll(url, PostgresqlServer.USER); // again, because a connection of an earlier test may end late
+            assertThat(stores.store(stores.pool(url)).status().failure()).contains("Too many connections");
+        });
     }
 
     @ParameterizedTest

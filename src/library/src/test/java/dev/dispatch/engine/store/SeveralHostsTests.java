@@ -3,6 +3,7 @@ package dev.dispatch.engine.store;
 import static dev.dispatch.engine.store.OpenStores.names;
 import static dev.dispatch.engine.store.OpenStores.save;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -17,6 +18,7 @@ import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
@@ -116,6 +118,31 @@ public class SeveralHostsTests {
         }
 
         assertThat(names(url, "dispatch_workers")).containsExactly("Ada");
+    }
+
+    @Test
+    void storeBesideAPoolGetsPastAHostThatAcceptsAndHangs() throws IOException {
+        String url = PostgresqlServer.shared().createDatabase();
+        try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String both = url.replace("//", "//127.0.0.1:%d,".formatted(frozen.getLocalPort()));
+            HikariDataSource pool = stores.pool(both + "?sslmode=disable&gssEncMode=disable");
+            WorkerTable table = stores.table(new ApplicationDatabase(pool, Duration.ofSeconds(1)));
+
+            await().ignoreException(StoreException.class).untilAsserted(table::open);
+        }
+    }
+
+    /** Each new connection begins with the dead host, and the store waits 10 s at most for a connection of a heartbeat. */
+    @Test
+    @Nightly
+    void storeGivesUpADeadMysqlHostInTimeByDefault() throws IOException {
+        String url = TestDatabase.MYSQL.create(Path.of(""));
+        try (DeadHost gone = new DeadHost()) {
+            HikariDataSource pool = stores.pool(gone.before(url) + "&failOverReadOnly=false");
+            WorkerTable table = stores.table(new ApplicationDatabase(pool, HeartbeatTimes.STATEMENT_TIMEOUT));
+
+            assertThatNoException().isThrownBy(table::open);
+        }
     }
 
     /**
