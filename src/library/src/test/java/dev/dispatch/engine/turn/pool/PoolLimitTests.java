@@ -29,6 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -73,11 +74,22 @@ class PoolLimitTests {
     private PoolLimit kind() {
         if (gates.isEmpty()) {
             application.refresh();
+            openConnections();
             gates = ApplicationPool.findAll(application.getBeanFactory()).stream()
                     .map(each -> new PoolGate(countingOnce(each), clock))
                     .toList();
         }
         return new PoolLimit("sites", gates, 256, clock);
+    }
+
+    /** While threads queue for new connections, no count of the pool is exact, and one more turn can enter. */
+    private void openConnections() {
+        List<HikariDataSource> ordinary = Stream.of(pool, reports)
+                .filter(each -> each.getDataSource() == null)
+                .toList();
+        ordinary.forEach(each -> new JdbcTemplate(each).execute("SELECT 1"));
+        await().until(() -> ordinary.stream()
+                .allMatch(each -> each.getHikariPoolMXBean().getIdleConnections() == each.getMaximumPoolSize()));
     }
 
     /**
