@@ -130,6 +130,7 @@ class WorkersWebTests {
                         "receiving",
                         "job",
                         "schedule",
+                        "whyIdle",
                         "unreadable",
                         "stateText",
                         "revision",
