@@ -42,7 +42,8 @@ final class PostgresqlDriver {
             }
         }
         rest = override(rest, settings, PGProperty.PASSWORD, password);
-        PostgresqlHosts hosts = new PostgresqlHosts();
+        // Released versions start with several hosts even if all refuse the login, and connect once that is mended
+        PostgresqlHosts hosts = new PostgresqlHosts(false);
         Driver driver = new Driver();
         return new SimpleDriverDataSource(driver, rest, settings) {
             @Override

@@ -228,13 +228,23 @@ public class SeveralHostsTests {
     }
 
     @Test
-    void wrongPasswordRefusesTheStartOnlyIfAllHostsAgree() throws IOException {
+    void wrongPasswordAtSeveralHostsOfTheStoreUrlIsAnOutage() throws IOException {
         String url = PostgresqlServer.shared().url("postgres") + DISTANT + PATIENT + "&password=wrong";
         try (DeadHost gone = new DeadHost()) {
             assertThat(stores.store(gone.before(url)).status().failure()).contains("password authentication failed");
         }
 
-        assertThatThrownBy(() -> stores.store(url.replaceFirst("//([^/]+)", "//$1,$1")))
+        assertThat(stores.store(url.replaceFirst("//([^/]+)", "//$1,$1"))
+                        .status()
+                        .failure())
+                .contains("password authentication failed");
+    }
+
+    @Test
+    void wrongPasswordAtAllHostsOfAPoolRefusesTheStart() {
+        String url = PostgresqlServer.shared().url("postgres").replaceFirst("//([^/]+)", "//$1,$1");
+
+        assertThatThrownBy(() -> stores.store(stores.pool(url + "?password=wrong")))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("password authentication failed");
     }
