@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.DeviceApplication;
 import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Worker;
 import java.io.IOException;
@@ -62,7 +62,7 @@ public final class MeasureRate {
                             "dispatch.cluster.port=" + arguments[0],
                             "dispatch.cluster.members=127.0.0.1:" + arguments[0])
                     .run();
-            RosterAccess rosters = EngineInternals.kind(application, "calls").rosters();
+            RosterClient rosters = EngineInternals.kind(application, "calls").rosters();
             List<Integer> keys = rosters.keys().stream()
                     .limit(Integer.parseInt(arguments[1]))
                     .toList();

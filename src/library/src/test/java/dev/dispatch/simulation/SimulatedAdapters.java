@@ -4,8 +4,8 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.cluster.KindRosterClient;
-import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.ReplicatingClient;
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.OwnerClocks;
@@ -52,8 +52,8 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         return context;
     }
 
-    KindRosterClient client() {
-        return new KindRosterClient(
+    ReplicatingClient client() {
+        return new ReplicatingClient(
                 rosters(),
                 instances(),
                 world.scenario.mode().properties,
@@ -95,7 +95,7 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         return gate;
     }
 
-    private KindRosters rosters() {
+    private BatchingRosters rosters() {
         Map<String, Function<Object[], ?>> methods = new HashMap<>();
         methods.put("all", none -> world.keys);
         methods.put("own", none -> instance.member.own());
@@ -113,7 +113,7 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
                 call -> call[0] instanceof Integer key
                         ? instance.submit(key, (EntryProcessor<Integer, Roster, ?>) call[1])
                         : submit((Set<Integer>) call[0], (EntryProcessor<Integer, Roster, ?>) call[1]));
-        return Stubs.of(KindRosters.class, methods);
+        return Stubs.of(BatchingRosters.class, methods);
     }
 
     private CompletableFuture<Exchange.Answer> exchange(int key, Exchange exchange, Exchange.Watcher watcher) {

@@ -85,7 +85,7 @@ final class SimulatedClient {
             case REVIEW -> {
                 TurnInternals.reviewSchedules(
                         instance.kind,
-                        new SimulatedAccess(world, instance),
+                        new SimulatedRosterClient(world, instance),
                         instance.clock,
                         world.key(name),
                         instance.process);

@@ -9,8 +9,8 @@ import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.call.KindWorkers;
 import dev.dispatch.engine.call.ReplyWaiter;
 import dev.dispatch.engine.cluster.ClusterMonitor;
-import dev.dispatch.engine.cluster.DurableCallClient;
-import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.DurableClient;
+import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
@@ -18,7 +18,7 @@ import dev.dispatch.engine.turn.TurnInternals;
 import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.simulation.SimulatedWorkers.State;
@@ -62,8 +62,8 @@ final class SimulatedInstance {
 
     final WorkerKind<State> kind;
     final HazelcastInstance hazelcast;
-    final KindRosterClient client;
-    final RosterAccess calls;
+    final ReplicatingClient client;
+    final RosterClient calls;
     final Acknowledgments acknowledgments;
 
     /** Serves the relay and takes the news. Callers use {@link #workers}, which waits in virtual time. */
@@ -120,7 +120,7 @@ final class SimulatedInstance {
         if (store != null) {
             client.instances().gate().setPermitSource(store);
         }
-        calls = store == null ? client : new DurableCallClient(kind.name(), client, acknowledgments);
+        calls = store == null ? client : new DurableClient(kind.name(), client, acknowledgments);
         watch = new ClusterMonitor(client, clock, TaskUtils.LOG_AND_PROPAGATE_ERROR_HANDLER);
         watching = new SimulatedThread(time, this::after, () -> Math.max(POLL_MILLIS, watch.step()));
         loop = TurnInternals.newLoop(
@@ -152,7 +152,7 @@ final class SimulatedInstance {
     private FollowUpForwarder forwarder() {
         return new FollowUpForwarder(
                 new FollowUpDelivery(
-                        name -> new FollowUpDelivery.Kind(kind, new SimulatedAccess(world, this), this::checkKey),
+                        name -> new FollowUpDelivery.Kind(kind, new SimulatedRosterClient(world, this), this::checkKey),
                         clock),
                 (round, delay) -> spawn(delay.toMillis(), round),
                 world::handle);
@@ -160,7 +160,7 @@ final class SimulatedInstance {
 
     /** The real implementation, for one thread. */
     Workers<State> workers() {
-        RosterAccess rosters = new SimulatedAccess(world, this);
+        RosterClient rosters = new SimulatedRosterClient(world, this);
         return new KindWorkers<>(
                 kind,
                 rosters,

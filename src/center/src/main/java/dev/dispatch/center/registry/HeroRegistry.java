@@ -99,7 +99,7 @@ public class HeroRegistry {
     /** Keeps the answers to these commands for as long as if they were executed now, and returns how many workers they have enlisted. */
     int renew(List<UUID> commands) {
         HeroCommand.RenewBatch renew = new HeroCommand.RenewBatch(commands, clock.millis());
-        return client.sum(rosters.all().stream().collect(Collectors.toMap(key -> key, key -> renew)));
+        return client.change(rosters.all().stream().collect(Collectors.toMap(key -> key, key -> renew)));
     }
 
     /** Enlists workers whose names are free, and returns how many. A repeated command changes nothing and returns the same. */
@@ -109,7 +109,7 @@ public class HeroRegistry {
         names.stream()
                 .collect(Collectors.groupingBy(rosters::key))
                 .forEach((key, part) -> commands.put(key, new HeroCommand.Enlist(command, part, now, rules)));
-        return client.sum(commands);
+        return client.change(commands);
     }
 
     /** Terminates a worker for good, and returns whether there was one. */

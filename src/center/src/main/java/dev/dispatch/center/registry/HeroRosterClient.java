@@ -2,7 +2,7 @@ package dev.dispatch.center.registry;
 
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.registry.RosterClient;
+import dev.dispatch.grid.registry.RetryingClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.registry.Rosters;
@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The client for the rosters of heroes. With {@code dispatch.store.acknowledge=stored}, a command also waits for the store. Thread-safe. */
-public final class HeroRosterClient extends RosterClient {
+public final class HeroRosterClient extends RetryingClient {
     public HeroRosterClient(
             Rosters rosters,
             Instances instances,
@@ -28,7 +28,7 @@ public final class HeroRosterClient extends RosterClient {
     }
 
     @Override
-    public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+    public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
         return execute(commands).values().stream().mapToInt(Integer::intValue).sum();
     }
 

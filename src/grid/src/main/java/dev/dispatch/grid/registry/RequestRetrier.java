@@ -1,6 +1,6 @@
 package dev.dispatch.grid.registry;
 
-import static dev.dispatch.grid.registry.RosterClient.RETRY_DELAY;
+import static dev.dispatch.grid.registry.RetryingClient.RETRY_DELAY;
 
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.IndeterminateOperationStateException;

@@ -1,133 +1,130 @@
 package dev.dispatch.grid.registry;
 
-import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.grid.cluster.Gate;
-import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerLookupResult;
+import dev.dispatch.grid.roster.WorkerOrder;
+import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.settings.DispatchProperties;
-import java.time.Duration;
+import dev.dispatch.worker.InsufficientMemoryException;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
+import java.util.UUID;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/**
- * Sends commands and queries to the rosters of one kind if the gate allows it, and waits for the answers. A command is
- * retried until its owner and backups acknowledge it, for ten seconds at most. A retried command keeps its id, so it
- * is executed once. Thread-safe.
- */
-public abstract class RosterClient implements RosterAccess {
-    public static final Duration RETRY_DELAY = Duration.ofMillis(20);
+/** Changes and queries the rosters of one kind, either in the cluster or in a unit test. Each method blocks until it has the answer. */
+public interface RosterClient {
+    int PAGE_SIZE = 1_000;
 
-    protected final RequestRetrier retrier;
-    private final Rosters rosters;
-    private final Instances instances;
-    private final DispatchProperties properties;
-    private final LongSupplier nanoTime;
-    private final LongConsumer parkNanos;
+    Set<Integer> keys();
 
-    /** {@code nanoTime} and {@code parkNanos} are those of the system, or those of a simulation. */
-    protected RosterClient(
-            Rosters rosters,
-            Instances instances,
-            DispatchProperties properties,
-            LongSupplier nanoTime,
-            LongConsumer parkNanos) {
-        this.rosters = rosters;
-        this.instances = instances;
-        this.properties = properties;
-        this.nanoTime = nanoTime;
-        this.parkNanos = parkNanos;
-        this.retrier = new RequestRetrier(rosters, instances, nanoTime, parkNanos);
+    /** The key of the roster of a name. */
+    int key(String name);
+
+    /** Throws an {@link InsufficientMemoryException} unless so many more bytes fit into the heaps. */
+    default void reserve(long bytes) {}
+
+    /** Keeps reserved bytes from other callers while they are not sent yet. A negative number releases them. */
+    default void hold(long bytes) {}
+
+    /** Throws if this instance accepts no calls, such as after its stop. */
+    default void requireOpen() {}
+
+    /** Executes one command for each roster, and returns the sum of the answers. All other changes call this method. */
+    int change(Map<Integer, ? extends RosterCommand<Integer>> commands);
+
+    /** Rosters that do not exist yet have no answer. */
+    <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query);
+
+    LocatedWorker locate(WorkerSnapshot worker);
+
+    /** Looks up the living worker of exactly this name, or else its latest tombstone. */
+    default WorkerLookupResult lookUp(String name) {
+        int key = key(name);
+        return query(Set.of(key), new RosterQuery.FindWorker(name)).getOrDefault(key, WorkerLookupResult.UNKNOWN);
     }
 
-    public Rosters rosters() {
-        return rosters;
+    default WorkerSelection.Count count(WorkerSelection selection) {
+        Map<Integer, WorkerSelection> parts = byKey(selection);
+        // Each roster gets all names of a query, so a long list goes to one roster after the other
+        Stream<Map<Integer, WorkerSelection.Count>> counts = selection.names().size() <= PAGE_SIZE
+                ? Stream.of(query(parts.keySet(), new RosterQuery.CountSelection(selection)))
+                : parts.entrySet().stream()
+                        .map(part -> query(Set.of(part.getKey()), new RosterQuery.CountSelection(part.getValue())));
+        return counts.flatMap(each -> each.values().stream())
+                .reduce(WorkerSelection.Count.NONE, WorkerSelection.Count::plus);
     }
 
-    public Instances instances() {
-        return instances;
+    /** Removes the selected workers, and returns how many. A repeated command changes nothing and returns the same. */
+    default int terminate(UUID command, WorkerSelection selection, long now) {
+        return change(selection, part -> new RosterCommand.Terminate(command, part, now));
     }
 
-    public DispatchProperties properties() {
-        return properties;
+    /** Sends a command to the roster of exactly this name, and returns the answer. */
+    default int change(String name, RosterCommand<Integer> command) {
+        return change(Map.of(key(name), command));
     }
 
-    public LongSupplier nanoTime() {
-        return nanoTime;
+    /** Sends each roster a command for its part of a selection, and returns the sum of the answers. */
+    default int change(WorkerSelection selection, Function<WorkerSelection, RosterCommand<Integer>> command) {
+        Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
+        resolve(selection).forEach((key, part) -> commands.put(key, command.apply(part)));
+        return change(commands);
     }
 
-    public LongConsumer parkNanos() {
-        return parkNanos;
-    }
-
-    public Gate gate() {
-        return instances.gate();
-    }
-
-    @Override
-    public Set<Integer> keys() {
-        return rosters.all();
-    }
-
-    @Override
-    public int key(String name) {
-        return rosters.key(name);
-    }
-
-    @Override
-    public LocatedWorker locate(WorkerSnapshot worker) {
-        return rosters.locate(worker);
-    }
-
-    /** Executes one command for each roster, in parallel. {@code copy} makes the operation that carries a command once, and {@code ticket} is from the gate. */
-    protected final <R> Map<Integer, R> deliver(
-            Map<Integer, ? extends RosterCommand<R>> commands,
-            Function<RosterCommand<R>, EntryProcessor<Integer, Roster, @Nullable R>> copy,
-            long start,
-            int ticket) {
-        Map<Integer, CompletionStage<@Nullable R>> sent = new HashMap<>();
-        commands.forEach((key, command) -> sent.put(key, rosters.submit(key, copy.apply(command))));
-        Map<Integer, R> answers = new HashMap<>();
-        commands.forEach((key, command) -> {
-            Supplier<CompletionStage<@Nullable R>> repeat = () -> {
-                gate().confirmChange(ticket);
-                return rosters.submit(key, copy.apply(command));
-            };
-            answers.put(key, retrier.await(start, Objects.requireNonNull(sent.get(key)), repeat, Objects::nonNull));
-        });
-        gate().confirmChange(ticket);
-        return answers;
-    }
-
-    /** Without a store, rosters that do not exist yet have no answer. */
-    @Override
-    public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
-        return query(nanoTime.getAsLong(), keys, query);
-    }
-
-    protected final <R> Map<Integer, R> query(long start, Set<Integer> keys, RosterQuery<R> query) {
-        if (keys.size() == 1) { // takes a fraction of the time
-            int key = keys.iterator().next();
-            R answer = retrier.<@Nullable R>await(
-                    start,
-                    () -> rosters.submit(key, query),
-                    each -> isComplete(start, keys, each == null ? Set.of() : keys));
-            return answer == null ? Map.of() : Map.of(key, answer);
+    /**
+     * Splits a selection into one part for each roster. A search with letters beyond ASCII is first resolved to names
+     * at the owners. Members may run JDKs with different Unicode versions, so a backup could otherwise match other
+     * workers than its owner.
+     */
+    default Map<Integer, WorkerSelection> resolve(WorkerSelection selection) {
+        Map<Integer, WorkerSelection> parts = byKey(selection);
+        String search = selection.search();
+        if (search != null && !StandardCharsets.US_ASCII.newEncoder().canEncode(search)) {
+            WorkerSelection none = new WorkerSelection(List.of(), null, selection.enlistedUntil(), selection.filter());
+            parts.replaceAll((key, part) -> none); // such a roster may have executed the command before
+            WorkerQuery query = new WorkerQuery(search, WorkerOrder.NAME, false, null);
+            query(keys(), new RosterQuery.SelectWorkers(query, Integer.MAX_VALUE))
+                    .forEach((key, found) -> parts.put(
+                            key,
+                            none.withNames(found.workers().stream()
+                                    .map(WorkerSnapshot::name)
+                                    .toList())));
         }
-        return retrier.await(
-                start, () -> rosters.submit(keys, query), answers -> isComplete(start, keys, answers.keySet()));
+        return parts;
     }
 
-    /** Whether no stored roster is missing. */
-    protected boolean isComplete(long start, Set<Integer> keys, Set<Integer> answered) {
-        return answered.size() == keys.size() || !rosters.areStored();
+    /** The part of a selection for each roster that may have some of its workers. */
+    private Map<Integer, WorkerSelection> byKey(WorkerSelection selection) {
+        Map<Integer, WorkerSelection> parts = new HashMap<>();
+        if (selection.search() != null) {
+            keys().forEach(key -> parts.put(key, selection));
+        } else {
+            selection.names().stream()
+                    .collect(Collectors.groupingBy(this::key))
+                    .forEach((key, names) -> parts.put(key, selection.withNames(names)));
+        }
+        return parts;
+    }
+
+    /**
+     * The workers of a roster, read page by page in the order of their names. Lists the names first, so it returns no worker twice, and
+     * each one that lives throughout.
+     */
+    default Stream<List<WorkerSnapshot>> pages(int key) {
+        RosterQuery.Names all = query(Set.of(key), new RosterQuery.ListNames()).get(key);
+        List<String> names = all == null
+                ? List.of()
+                : all.names().stream().sorted(WorkerOrder.BY_NAME).toList();
+        return IntStream.iterate(0, from -> from < names.size(), from -> from + PAGE_SIZE)
+                .mapToObj(from -> names.subList(from, Math.min(from + PAGE_SIZE, names.size())))
+                .flatMap(page -> query(Set.of(key), new RosterQuery.FindWorkers(page)).values().stream())
+                .map(Roster.Slice::workers);
     }
 }

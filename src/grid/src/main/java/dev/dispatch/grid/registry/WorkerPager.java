@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  *
  * @param deepPages has one permit, which returns after a pause: deep pages must leave processor time for turns
  */
-public record WorkerPager(Rosters rosters, RosterClient client, SortKeys<?> sortKeys, Semaphore deepPages) {
+public record WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> sortKeys, Semaphore deepPages) {
     private record Part(List<LocatedWorker> workers, long matching) {}
 
     private static final int SAMPLE_STEP = 100;
@@ -45,7 +45,7 @@ public record WorkerPager(Rosters rosters, RosterClient client, SortKeys<?> sort
     /** More would occupy the threads that refresh the pages of all viewers. */
     private static final int MAX_WAITING = 2;
 
-    public WorkerPager(Rosters rosters, RosterClient client, SortKeys<?> sortKeys) {
+    public WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> sortKeys) {
         this(rosters, client, sortKeys, new Semaphore(1, true));
     }
 
@@ -153,7 +153,7 @@ public record WorkerPager(Rosters rosters, RosterClient client, SortKeys<?> sort
      * Asks one roster after the other, and pauses after each for as long as it took. Rosters share their partition
      * thread, and a turn needs that thread several times. With the pauses, it waits for the search of about one roster.
      */
-    public static <R> Map<Integer, R> queryWithPauses(RosterAccess rosters, Set<Integer> keys, RosterQuery<R> query) {
+    public static <R> Map<Integer, R> queryWithPauses(RosterClient rosters, Set<Integer> keys, RosterQuery<R> query) {
         Map<Integer, R> answers = new HashMap<>();
         for (int key : keys) {
             long start = System.nanoTime();

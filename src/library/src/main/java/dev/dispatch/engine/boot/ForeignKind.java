@@ -1,7 +1,7 @@
 package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -24,13 +24,13 @@ final class ForeignKind extends KindClient<Object> {
     private static final int TIMEOUT_SECONDS = 2;
 
     /** The rosters of the kind, of which this instance owns a share. */
-    final KindRosters share;
+    final BatchingRosters share;
 
     /** Whether an instance of the cluster still has the bean. */
     volatile boolean isDeployed;
 
     /** Starts nothing yet. */
-    ForeignKind(KindDirectory.Description kind, KindRosters rosters, InstantSource clock) {
+    ForeignKind(KindDirectory.Description kind, BatchingRosters rosters, InstantSource clock) {
         super(withoutBean(kind), clock);
         this.share = rosters;
     }

@@ -11,8 +11,8 @@ import dev.dispatch.engine.cluster.HeapBudget;
 import dev.dispatch.engine.cluster.HeapSurvey;
 import dev.dispatch.engine.cluster.InstanceSurvey;
 import dev.dispatch.engine.cluster.KindPauses;
-import dev.dispatch.engine.cluster.KindRosterClient;
-import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.ReplicatingClient;
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
@@ -90,7 +90,7 @@ final class RunningKinds {
             new CustomizableThreadFactory("worker-follow-ups-"),
             new ThreadPoolExecutor.DiscardPolicy());
 
-    private final Map<String, KindRosterClient> rosterClients = new ConcurrentHashMap<>();
+    private final Map<String, ReplicatingClient> rosterClients = new ConcurrentHashMap<>();
     private final List<RosterMerges> merges = new CopyOnWriteArrayList<>();
     private final List<Running> all = new CopyOnWriteArrayList<>();
 
@@ -181,7 +181,7 @@ final class RunningKinds {
     }
 
     private Running startKind(KindClient<?> kind, List<PoolGate> pools) {
-        KindRosterClient rosterClient = rosterClient(kind.kind().name());
+        ReplicatingClient rosterClient = rosterClient(kind.kind().name());
         Committer committer = store.map(WorkerStore::commitLoop).orElse(null);
         StoredKeys keys = store.map(WorkerStore::keys).orElse(null);
         NewsListener listener = (name, roster, news) -> {
@@ -232,16 +232,16 @@ final class RunningKinds {
         return calls.heap();
     }
 
-    KindRosters rosters(String kind) {
+    BatchingRosters rosters(String kind) {
         return rosterClient(kind).rosters();
     }
 
-    private KindRosterClient rosterClient(String kind) {
+    private ReplicatingClient rosterClient(String kind) {
         return rosterClients.computeIfAbsent(kind, this::connect);
     }
 
-    private KindRosterClient connect(String kind) {
-        KindRosters rosters = new KindRosters(
+    private ReplicatingClient connect(String kind) {
+        BatchingRosters rosters = new BatchingRosters(
                 member,
                 Transport.of(member),
                 instances,
@@ -251,7 +251,7 @@ final class RunningKinds {
         if (store.isEmpty()) { // with a store, an instance drops its rosters before it rejoins
             merges.add(new RosterMerges(rosters, List::of, failures).listenTo(member));
         }
-        return new KindRosterClient(rosters, instances, properties, System::nanoTime, LockSupport::parkNanos);
+        return new ReplicatingClient(rosters, instances, properties, System::nanoTime, LockSupport::parkNanos);
     }
 
     /** Begins the turns of this instance's own kinds. */
@@ -285,7 +285,7 @@ final class RunningKinds {
         return own.stream().allMatch(kind -> kind.turns().loop().isIdle());
     }
 
-    /** See {@link KindRosters#wereLoaded}. */
+    /** See {@link BatchingRosters#wereLoaded}. */
     boolean wereLoaded() {
         return rosterClients.values().stream()
                 .allMatch(client -> client.rosters().wereLoaded());
@@ -293,7 +293,7 @@ final class RunningKinds {
 
     /** Runs an action soon if rosters of any instance wait in the store for room. */
     void onHeapShortage(Runnable action) {
-        for (KindRosterClient client : rosterClients.values()) {
+        for (ReplicatingClient client : rosterClients.values()) {
             var unused = client.rosters()
                     .submit(client.keys(), new FindHeapShortage())
                     .thenAccept(shortages -> {
@@ -306,7 +306,7 @@ final class RunningKinds {
 
     /** The rosters of a kind whose owners lack its bean, each with the name of its owner. */
     Map<Integer, String> strandedRosters(String kind) {
-        KindRosters rosters = rosters(kind);
+        BatchingRosters rosters = rosters(kind);
         return rosters.all().stream()
                 .filter(key -> rosters.owner(key)
                         .filter(owner -> !MemberKinds.of(owner).contains(kind))

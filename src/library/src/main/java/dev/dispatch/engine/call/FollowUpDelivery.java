@@ -12,7 +12,7 @@ import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.turn.EffectsCollector;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.Workers;
@@ -47,7 +47,7 @@ public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSo
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     /** A kind whose workers make or get follow-ups. */
-    public record Kind(WorkerKind<?> definition, RosterAccess rosters, KeyChecker keys) {}
+    public record Kind(WorkerKind<?> definition, RosterClient rosters, KeyChecker keys) {}
 
     /** The result of a round. */
     public enum Progress {
@@ -66,7 +66,7 @@ public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSo
      */
     public Progress deliver(RosterId source) {
         Kind kind = Objects.requireNonNull(kinds.apply(source.kind()));
-        RosterAccess rosters = kind.rosters();
+        RosterClient rosters = kind.rosters();
         int key = source.key();
         Batches batches = rosters.query(Set.of(key), new FollowUpCommand.Find()).get(key);
         if (batches != null && !batches.unchecked().isEmpty()) {
@@ -74,7 +74,7 @@ public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSo
             List<KeyCheck> checks = batches.unchecked().stream()
                     .map(each -> kind.keys().check(each, 0))
                     .toList();
-            rosters.sum(Map.of(key, new MessageCommand.Settle(ids, checks, clock.millis())));
+            rosters.change(Map.of(key, new MessageCommand.Settle(ids, checks, clock.millis())));
             return Progress.ADVANCED;
         }
         if (batches != null && !batches.awaitingSuccessor().isEmpty()) {
@@ -83,14 +83,14 @@ public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSo
         if (batches == null || batches.all().isEmpty()) {
             return Progress.DONE;
         }
-        if (rosters.sum(Map.of(key, FollowUpCommand.Verify.of(batches))) > 0) {
+        if (rosters.change(Map.of(key, FollowUpCommand.Verify.of(batches))) > 0) {
             return Progress.BLOCKED;
         }
         Progress progress = Progress.BLOCKED;
         for (Iterator<Batch> rest = batches.all().iterator(); rest.hasNext(); ) {
             List<FollowUp> applied = applySome(rest);
             if (!applied.isEmpty()) {
-                rosters.sum(Map.of(
+                rosters.change(Map.of(
                         key,
                         new FollowUpCommand.Confirm(
                                 applied.stream().map(FollowUp::id).toList())));
@@ -128,7 +128,7 @@ public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSo
                 .collect(Collectors.groupingBy(each -> each.row().roster()))
                 .forEach((target, its) -> Objects.requireNonNull(kinds.apply(target.kind()))
                         .rosters()
-                        .sum(Map.of(target.key(), FollowUpCommand.Forget.of(its))));
+                        .change(Map.of(target.key(), FollowUpCommand.Forget.of(its))));
     }
 
     /** Returns how many follow-ups the target has confirmed. */

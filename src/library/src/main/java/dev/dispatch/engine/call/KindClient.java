@@ -1,9 +1,9 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.cluster.DurableCallClient;
+import dev.dispatch.engine.cluster.DurableClient;
 import dev.dispatch.engine.cluster.HeapBudget;
 import dev.dispatch.engine.cluster.KindPause;
-import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CallHandler;
@@ -22,7 +22,7 @@ import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.registry.PageRequest;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.WorkerPage;
 import dev.dispatch.grid.registry.WorkerPager;
 import dev.dispatch.grid.roster.RosterId;
@@ -56,7 +56,7 @@ public class KindClient<S> implements OutboxRelay.Kind {
             List<PoolGate> gates) {}
 
     private final WorkerKind<S> kind;
-    private final ClusterRosters rosters = new ClusterRosters();
+    private final LifecycleGuard rosters = new LifecycleGuard();
     private final KindWorkers<S> workers;
 
     private volatile @Nullable Context context;
@@ -71,7 +71,7 @@ public class KindClient<S> implements OutboxRelay.Kind {
     }
 
     /** Accepts calls from now on. */
-    public void open(KindRosterClient client, Context shared) {
+    public void open(ReplicatingClient client, Context shared) {
         Optional<WorkerStore> store = shared.store();
         context = shared;
         instances = client.instances();
@@ -86,7 +86,7 @@ public class KindClient<S> implements OutboxRelay.Kind {
         ReplySource replies =
                 new ReplyWaiter(rosters, client, shared.acknowledgments(), workers.clock, CompletableFuture::new);
         rosters.open(
-                store.isPresent() ? new DurableCallClient(kind.name(), client, shared.acknowledgments()) : client,
+                store.isPresent() ? new DurableClient(kind.name(), client, shared.acknowledgments()) : client,
                 replies,
                 shared.heap());
     }
@@ -134,7 +134,7 @@ public class KindClient<S> implements OutboxRelay.Kind {
     }
 
     /** The rosters, for callers that do not decode states. */
-    public RosterAccess rosters() {
+    public RosterClient rosters() {
         return rosters;
     }
 

@@ -5,7 +5,7 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.Ended;
@@ -29,13 +29,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The implementation of {@link Workers} for one kind. It passes each call to the class that does that job. Thread-safe.
  *
- * <p>With a store, a change then goes through {@code DurableCallClient} and {@code CallDelivery} to {@code Call}, which runs at the owner.
+ * <p>With a store, a change then goes through {@code DurableClient} and {@code CallDelivery} to {@code Call}, which runs at the owner.
  */
 public class KindWorkers<S> implements Workers<S> {
 
     private final RollbackWarnings rollbacks;
 
-    final RosterAccess rosters;
+    final RosterClient rosters;
     final InstantSource clock;
     final WorkerReader<S> reader;
     final WorkerEncoder<S> encoder;
@@ -53,7 +53,7 @@ public class KindWorkers<S> implements Workers<S> {
     @SuppressWarnings("this-escape") // KindOnCommit only stores the reference
     public KindWorkers(
             WorkerKind<S> kind,
-            RosterAccess rosters,
+            RosterClient rosters,
             ReplySource replies,
             KeyChecker keys,
             StoredEnds ends,

@@ -12,7 +12,7 @@ import dev.dispatch.engine.store.outbox.CurrentTransaction;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.worker.MailboxFullException;
 import dev.dispatch.worker.MessageFailedException;
 import dev.dispatch.worker.UnreadableStateException;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /** Puts messages into the mailboxes of one kind. Thread-safe. */
 record MessageSender<S>(
         WorkerEncoder<S> encoder,
-        RosterAccess rosters,
+        RosterClient rosters,
         ReplySource replies,
         KeyChecker keys,
         Supplier<CallerLimit> callers,

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.cluster.protocol.MessageCommand.CallProgress;
@@ -8,7 +8,7 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.turn.pool.CallerLimit;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param futures creates the futures on which callers wait: plain ones, or those of a simulation
  */
 public record ReplyWaiter(
-        RosterAccess rosters,
-        KindRosterClient client,
+        RosterClient rosters,
+        ReplicatingClient client,
         Acknowledgments acknowledgments,
         InstantSource clock,
         Supplier<CompletableFuture<Acknowledgment>> futures)

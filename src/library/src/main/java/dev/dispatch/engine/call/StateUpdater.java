@@ -10,7 +10,7 @@ import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.pool.CallerLimit;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class StateUpdater<S> {
     private final WorkerEncoder<S> encoder;
     private final WorkerReader<S> reader;
     private final WorkerEnlister<S> enlister;
-    private final RosterAccess rosters;
+    private final RosterClient rosters;
     private final InstantSource clock;
     private final Supplier<CallerLimit> callers;
 
@@ -55,7 +55,7 @@ final class StateUpdater<S> {
             WorkerEncoder<S> encoder,
             WorkerReader<S> reader,
             WorkerEnlister<S> enlister,
-            RosterAccess rosters,
+            RosterClient rosters,
             Supplier<CallerLimit> callers,
             InstantSource clock) {
         this.encoder = encoder;

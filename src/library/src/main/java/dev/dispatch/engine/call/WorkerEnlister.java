@@ -4,7 +4,7 @@ import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.InsufficientMemoryException;
@@ -24,10 +24,10 @@ final class WorkerEnlister<S> {
     private static final int CHUNK_BYTES = 5_000_000;
 
     private final WorkerEncoder<S> encoder;
-    private final RosterAccess rosters;
+    private final RosterClient rosters;
     private final InstantSource clock;
 
-    WorkerEnlister(WorkerEncoder<S> encoder, RosterAccess rosters, InstantSource clock) {
+    WorkerEnlister(WorkerEncoder<S> encoder, RosterClient rosters, InstantSource clock) {
         this.encoder = encoder;
         this.rosters = rosters;
         this.clock = clock;
@@ -113,6 +113,6 @@ final class WorkerEnlister<S> {
                 .collect(Collectors.groupingBy(worker -> rosters.key(worker.name())))
                 .forEach((key, part) -> commands.put(
                         key, new WorkerCommand.EnlistWorkers(UUID.randomUUID(), NewWorkers.of(part), clock.millis())));
-        return rosters.sum(commands);
+        return rosters.change(commands);
     }
 }

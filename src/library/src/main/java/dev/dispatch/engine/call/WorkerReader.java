@@ -4,7 +4,7 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.Tombstone;
 import dev.dispatch.grid.roster.WorkerName;
@@ -32,11 +32,11 @@ final class WorkerReader<S> {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final WorkerKind<S> kind;
-    private final RosterAccess rosters;
+    private final RosterClient rosters;
     private final StoredEnds store;
     private final InstantSource clock;
 
-    WorkerReader(WorkerKind<S> kind, RosterAccess rosters, StoredEnds store, InstantSource clock) {
+    WorkerReader(WorkerKind<S> kind, RosterClient rosters, StoredEnds store, InstantSource clock) {
         this.kind = kind;
         this.rosters = rosters;
         this.store = store;

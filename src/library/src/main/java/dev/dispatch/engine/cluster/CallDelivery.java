@@ -4,7 +4,7 @@ import com.hazelcast.cluster.Member;
 import dev.dispatch.engine.cluster.protocol.Call;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.registry.RosterClient;
+import dev.dispatch.grid.registry.RetryingClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -48,7 +48,7 @@ final class CallDelivery {
     private record Copy(
             long ticket, long since, long sentAt, Optional<Member> owner, CompletableFuture<Outcome> outcome) {}
 
-    private final DurableCallClient client;
+    private final DurableClient client;
     private final int key;
     private final RosterCommand<Integer> command;
     private final long deadline;
@@ -74,7 +74,7 @@ final class CallDelivery {
 
     private volatile boolean awaitsSave;
 
-    CallDelivery(DurableCallClient client, int key, RosterCommand<Integer> command) {
+    CallDelivery(DurableClient client, int key, RosterCommand<Integer> command) {
         this.client = client;
         this.key = key;
         this.command = command;
@@ -135,7 +135,7 @@ final class CallDelivery {
     void awaitBriefly() {
         Copy last = open.peekLast();
         if (last == null) {
-            client.parkNanos().accept(RosterClient.RETRY_DELAY.toNanos());
+            client.parkNanos().accept(RetryingClient.RETRY_DELAY.toNanos());
             return;
         }
         try {
@@ -152,7 +152,7 @@ final class CallDelivery {
         for (Copy copy : List.copyOf(open)) {
             if (copy.outcome().isDone() && open.remove(copy)) {
                 client.acknowledgments.forget(copy.ticket());
-                retryAt = client.nanoTime().getAsLong() + RosterClient.RETRY_DELAY.toNanos();
+                retryAt = client.nanoTime().getAsLong() + RetryingClient.RETRY_DELAY.toNanos();
                 try {
                     if (accept(copy, copy.outcome().join())) {
                         return true;

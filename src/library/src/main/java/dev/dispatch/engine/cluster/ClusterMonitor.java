@@ -37,7 +37,7 @@ public final class ClusterMonitor {
     /** A loop sleeps by {@link System#nanoTime}, so it misses a step of the wall clock. */
     private static final long CLOCK_STEP_MILLIS = 100;
 
-    private final KindRosterClient client;
+    private final ReplicatingClient client;
     private final InstantSource clock;
     private final Loop polls;
 
@@ -47,7 +47,7 @@ public final class ClusterMonitor {
     private long clockOffset;
     private volatile long changedAt;
 
-    public ClusterMonitor(KindRosterClient client, InstantSource clock, ErrorHandler failures) {
+    public ClusterMonitor(ReplicatingClient client, InstantSource clock, ErrorHandler failures) {
         this.client = client;
         this.clock = clock;
         this.polls = new Loop("cluster-watch", this::step, PAUSE_MILLIS, failures);
@@ -55,7 +55,7 @@ public final class ClusterMonitor {
 
     /** Starts a thread. The client can be that of any kind, as all kinds have their rosters at the same instances. */
     public static ClusterMonitor start(
-            HazelcastInstance member, KindRosterClient client, InstantSource clock, ErrorHandler failures) {
+            HazelcastInstance member, ReplicatingClient client, InstantSource clock, ErrorHandler failures) {
         if (!client.rosters().areStored()) { // with a store, a freeze ends the permit
             client.gate()
                     .setFreezeCheck(

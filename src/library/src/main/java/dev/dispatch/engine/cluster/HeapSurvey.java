@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
  * @param kinds is read at each measurement
  * @param inTurns see {@link HeapUsage.Heap#inTurns}; only that of this instance is known
  */
-public record HeapSurvey(Instances instances, Map<String, KindRosterClient> kinds, int replicas, LongSupplier inTurns) {
+public record HeapSurvey(Instances instances, Map<String, ReplicatingClient> kinds, int replicas, LongSupplier inTurns) {
     public CompletableFuture<HeapUsage> measure() {
         long pending = inTurns.getAsLong(); // first, because these changes are on their way into the rosters
         Map<RosterId, RosterBytes> rosters = new ConcurrentHashMap<>();
@@ -41,7 +41,7 @@ public record HeapSurvey(Instances instances, Map<String, KindRosterClient> kind
     }
 
     private List<HeapUsage.Heap> heaps(long pending) {
-        KindRosters any = kinds.values().iterator().next().rosters(); // all kinds share the same partitions
+        BatchingRosters any = kinds.values().iterator().next().rosters(); // all kinds share the same partitions
         Map<UUID, Set<Integer>> keys = new HashMap<>();
         for (int key : any.all()) {
             any.holders(key, replicas)

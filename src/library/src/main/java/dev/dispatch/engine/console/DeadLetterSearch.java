@@ -5,7 +5,7 @@ import dev.dispatch.engine.model.value.MessageSelection;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.member.ProtocolFeature;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -41,7 +41,7 @@ record DeadLetterSearch(Supplier<Instances> instances, Supplier<Optional<WorkerS
         BiConsumer<Integer, Set<UUID>> add = (key, ids) ->
                 matches.computeIfAbsent(key, any -> new HashSet<>()).addAll(ids);
         // The rosters first, because a body can move from there to the store meanwhile
-        RosterAccess rosters = kind.rosters();
+        RosterClient rosters = kind.rosters();
         rosters.query(rosters.keys(), new MailQueries.SearchBodies(selection, text))
                 .forEach((key, ids) -> add.accept(key, ids.all()));
         store.get()

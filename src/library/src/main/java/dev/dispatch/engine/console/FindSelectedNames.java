@@ -1,6 +1,6 @@
 package dev.dispatch.engine.console;
 
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.registry.WorkerPager;
 import dev.dispatch.grid.roster.Roster;
@@ -14,7 +14,7 @@ record FindSelectedNames(WorkerSelection selection) implements RosterQuery<Roste
         return new Names(roster.selectedNames(selection));
     }
 
-    List<String> askEach(RosterAccess rosters) {
+    List<String> askEach(RosterClient rosters) {
         return WorkerPager.queryWithPauses(rosters, rosters.keys(), this).values().stream()
                 .flatMap(found -> found.names().stream())
                 .toList();

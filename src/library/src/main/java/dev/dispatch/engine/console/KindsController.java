@@ -7,7 +7,7 @@ import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.turn.WorkerSettings;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -136,7 +136,7 @@ record KindsController(KindLookup kinds) {
     }
 
     private static Map<Integer, RosterOverview> survey(KindClient<?> client, long now) {
-        RosterAccess rosters = client.rosters();
+        RosterClient rosters = client.rosters();
         return rosters.query(rosters.keys(), new WorkerCommand.FindOverview(now));
     }
 }

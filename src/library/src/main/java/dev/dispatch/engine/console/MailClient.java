@@ -11,7 +11,7 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.value.MessageSelection;
 import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * @param only by roster, the ids of the messages that this client sees; null if it sees all
  */
 record MailClient(
-        RosterAccess rosters,
+        RosterClient rosters,
         Function<List<UUID>, Map<UUID, byte[]>> storedBodies,
         int batchSize,
         @Nullable Map<Integer, Set<UUID>> only) {
@@ -160,7 +160,7 @@ record MailClient(
                 .flatMap(each -> initial.apply(each.name()).stream())
                 .toList();
         created.forEach(worker -> rosters.reserve(HeapRegions.bytesOf(worker)));
-        return rosters.sum(Map.of(
+        return rosters.change(Map.of(
                 key, new MailCommand.Retry(UUID.randomUUID(), messages, created, limit, System.currentTimeMillis())));
     }
 
@@ -177,7 +177,7 @@ record MailClient(
                 selected += all.stream().mapToInt(Recipient::messages).sum();
             }
         }
-        int discarded = commands.isEmpty() ? 0 : rosters.sum(commands);
+        int discarded = commands.isEmpty() ? 0 : rosters.change(commands);
         return new Outcome(discarded, Math.max(0, selected - discarded));
     }
 

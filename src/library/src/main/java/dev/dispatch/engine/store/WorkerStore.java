@@ -2,7 +2,7 @@ package dev.dispatch.engine.store;
 
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.HeapBudget;
-import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
@@ -61,7 +61,7 @@ public final class WorkerStore {
     private final @Nullable OutboxInserter outbox;
 
     // By kind
-    private final Map<String, KindRosters> rosters = new ConcurrentHashMap<>();
+    private final Map<String, BatchingRosters> rosters = new ConcurrentHashMap<>();
     private final Map<String, OutboxRelay.Kind> relayed = new ConcurrentHashMap<>();
     private final Map<String, Duration> keepEnded = new ConcurrentHashMap<>();
 
@@ -217,7 +217,7 @@ public final class WorkerStore {
     }
 
     /** Adds a kind, or updates how long its ended workers are kept. Any thread may call it, also after {@link #start}. */
-    public void serve(String kind, KindRosters kindRosters, OutboxRelay.Kind client, Duration retention) {
+    public void serve(String kind, BatchingRosters kindRosters, OutboxRelay.Kind client, Duration retention) {
         keepEnded.put(kind, retention);
         relayed.put(kind, client);
         rosters.put(kind, kindRosters); // last, because the loop finds a kind by its rosters
@@ -288,7 +288,7 @@ public final class WorkerStore {
     }
 
     /** Queues the results of frequent turns too, and returns how many rosters need a save. */
-    private static long queueUnsaved(KindRosters kind) {
+    private static long queueUnsaved(BatchingRosters kind) {
         return kind
                 .submit(kind.own(), new SaveCommand.QueueDeferredChanges())
                 .toCompletableFuture()

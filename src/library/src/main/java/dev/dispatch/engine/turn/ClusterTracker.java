@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.grid.cluster.Permit;
 import java.util.Set;
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * that another instance will repeat, and requests an exchange with each roster. Only the thread of the loop calls it.
  */
 final class ClusterTracker {
-    private final KindRosterClient client;
+    private final ReplicatingClient client;
     private final RosterLinks links;
     private final Consumer<String> interruptTurns;
     private Permit permit = Permit.PENDING;
@@ -23,7 +23,7 @@ final class ClusterTracker {
     private long clockOffset;
 
     /** {@code interruptTurns} takes the reason. */
-    ClusterTracker(KindRosterClient client, RosterLinks links, Consumer<String> interruptTurns) {
+    ClusterTracker(ReplicatingClient client, RosterLinks links, Consumer<String> interruptTurns) {
         this.client = client;
         this.links = links;
         this.interruptTurns = interruptTurns;

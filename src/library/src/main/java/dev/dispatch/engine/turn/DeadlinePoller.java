@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.grid.registry.RosterQuery.SweepReport;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +20,7 @@ final class DeadlinePoller {
     /** How long a sweep waits for the answer to the last one. Otherwise the sweeps of many kinds could pile up, and fill the heap. */
     private static final long ANSWER_TIMEOUT_MILLIS = 2_000;
 
-    private final KindRosters rosters;
+    private final BatchingRosters rosters;
     private final Executor loop;
     private final ErrorHandler failures;
 
@@ -30,7 +30,7 @@ final class DeadlinePoller {
     private boolean awaitsAnswer;
 
     /** {@code loop} runs a task in the thread of the loop. */
-    DeadlinePoller(KindRosters rosters, Executor loop, ErrorHandler failures) {
+    DeadlinePoller(BatchingRosters rosters, Executor loop, ErrorHandler failures) {
         this.rosters = rosters;
         this.loop = loop;
         this.failures = failures;

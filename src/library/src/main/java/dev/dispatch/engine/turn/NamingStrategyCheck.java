@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.grid.registry.RosterQuery;
@@ -26,7 +26,7 @@ public final class NamingStrategyCheck {
     private NamingStrategyCheck() {}
 
     /** Checks a sample from the other instances, or else from the store. Must be called before this instance loads rosters. */
-    public static void run(WorkerKind<?> kind, KindRosters rosters, boolean hasOthers, Optional<WorkerStore> store) {
+    public static void run(WorkerKind<?> kind, BatchingRosters rosters, boolean hasOthers, Optional<WorkerStore> store) {
         List<byte[]> states = hasOthers ? sample(rosters) : List.of();
         if (states.isEmpty() && store.isPresent()) {
             states = store.get().sampleStates(kind.name());
@@ -43,7 +43,7 @@ public final class NamingStrategyCheck {
     }
 
     /** One state of each roster; none if the rosters do not answer soon. */
-    private static List<byte[]> sample(KindRosters rosters) {
+    private static List<byte[]> sample(BatchingRosters rosters) {
         WorkerQuery any = new WorkerQuery("", WorkerOrder.NAME, false, null);
         return rosters
                 .submit(rosters.all(), new RosterQuery.SelectWorkers(any, 1))

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.value.RosterNews;
@@ -13,7 +13,7 @@ import org.springframework.util.ErrorHandler;
 /** Acts on the {@link RosterNews} of a kind: logs what was given up, and tells the listener. Only the thread of the {@link TurnLoop} calls it. */
 final class NewsHandler {
     private final WorkerKind<?> kind;
-    private final KindRosterClient client;
+    private final ReplicatingClient client;
     private final @Nullable Committer committer;
     private final NewsListener listener;
     private final ErrorHandler errors;
@@ -24,7 +24,7 @@ final class NewsHandler {
 
     NewsHandler(
             WorkerKind<?> kind,
-            KindRosterClient client,
+            ReplicatingClient client,
             @Nullable Committer committer,
             NewsListener listener,
             ErrorHandler errors) {

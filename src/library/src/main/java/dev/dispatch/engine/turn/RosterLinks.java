@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.Delay;
-import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.grid.roster.Roster;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,11 +20,11 @@ final class RosterLinks {
     private static final Comparator<RosterLink> BY_DEADLINE = Comparator.comparingLong(RosterLink::oldestDeadline);
 
     private final Map<Integer, RosterLink> byKey = new HashMap<>();
-    private final KindRosters rosters;
+    private final BatchingRosters rosters;
     private final DeadlinePoller sweeper;
     private volatile boolean isOutdated = true;
 
-    RosterLinks(KindRosters rosters, DeadlinePoller sweeper) {
+    RosterLinks(BatchingRosters rosters, DeadlinePoller sweeper) {
         this.rosters = rosters;
         this.sweeper = sweeper;
     }

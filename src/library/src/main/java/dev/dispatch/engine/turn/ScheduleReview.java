@@ -5,7 +5,7 @@ import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.NewDeadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;
@@ -29,7 +29,7 @@ final class ScheduleReview<S> {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final WorkerKind<S> kind;
-    private final RosterAccess rosters;
+    private final RosterClient rosters;
     private final InstantSource clock;
     private final Set<Integer> reviewed = new HashSet<>();
     private List<UUID> processes = List.of();
@@ -42,7 +42,7 @@ final class ScheduleReview<S> {
         String firstFailure = "";
     }
 
-    ScheduleReview(WorkerKind<S> kind, RosterAccess rosters, InstantSource clock) {
+    ScheduleReview(WorkerKind<S> kind, RosterClient rosters, InstantSource clock) {
         this.kind = kind;
         this.rosters = rosters;
         this.clock = clock;
@@ -114,7 +114,7 @@ final class ScheduleReview<S> {
             }
         }
         boolean areApplied = changes.isEmpty()
-                || rosters.sum(Map.of(key, new WorkerCommand.RescheduleWorkers(changes))) == changes.size();
+                || rosters.change(Map.of(key, new WorkerCommand.RescheduleWorkers(changes))) == changes.size();
         return isComplete && areApplied;
     }
 

@@ -2,7 +2,7 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.cluster.KindPause;
-import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
@@ -62,7 +62,7 @@ public final class TurnLoop<S> {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final WorkerKind<S> kind;
-    private final KindRosterClient client;
+    private final ReplicatingClient client;
     private final @Nullable Committer committer;
     private final @Nullable StoredKeys keys;
     private final NewsHandler news;
@@ -106,7 +106,7 @@ public final class TurnLoop<S> {
      */
     TurnLoop(
             WorkerKind<S> kind,
-            KindRosterClient client,
+            ReplicatingClient client,
             @Nullable Committer committer,
             InstantSource clock,
             Executor threads,

@@ -2,14 +2,14 @@ package dev.dispatch.engine.turn;
 
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.ClusterMonitor;
-import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.grid.cluster.TaskFailures;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.settings.StartRefusedException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -55,7 +55,7 @@ public final class TurnLoopLifecycle<S> {
             NewsListener news) {}
 
     private final WorkerKind<S> kind;
-    private final KindRosterClient client;
+    private final ReplicatingClient client;
     private final Context context;
     private final KindMetrics metrics;
     private final Executor executor;
@@ -66,7 +66,7 @@ public final class TurnLoopLifecycle<S> {
      *
      * @throws StartRefusedException if the settings of the kind do not fit this instance
      */
-    public TurnLoopLifecycle(WorkerKind<S> kind, KindRosterClient client, Context context) {
+    public TurnLoopLifecycle(WorkerKind<S> kind, ReplicatingClient client, Context context) {
         if (kind.settings().awaitStore() && context.committer() == null) {
             throw new StartRefusedException(
                     "dispatch.workers.%s.await-store=true: needs a store; set dispatch.store.type"
@@ -119,7 +119,7 @@ public final class TurnLoopLifecycle<S> {
      * @param rosters the path of calls, by which the changed schedules are applied
      * @param processes the processes of the instances that have this kind, the youngest last
      */
-    public void takeTurns(RosterAccess rosters, TaskScheduler background, Supplier<List<UUID>> processes) {
+    public void takeTurns(RosterClient rosters, TaskScheduler background, Supplier<List<UUID>> processes) {
         loop.takeTurns();
         ScheduleReview<S> review = new ScheduleReview<>(kind, rosters, context.clock());
         // A review reads all workers. After a join, the turns of the arriving rosters come first
@@ -144,7 +144,7 @@ public final class TurnLoopLifecycle<S> {
         }
     }
 
-    private static RosterCount countOwnWorkers(KindRosterClient client) {
+    private static RosterCount countOwnWorkers(ReplicatingClient client) {
         return client
                 .rosters()
                 .submit(client.rosters().own(), new WorkerCommand.CountWorkers())

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.MessageFailedException;
@@ -425,7 +425,7 @@ class MessagesInClusterTests {
     }
 
     private static Stream<String> namesAt(ConfigurableApplicationContext instance, String owner, String prefix) {
-        KindRosters rosters =
+        BatchingRosters rosters =
                 instance.getBean(WorkerEngine.class).runningKinds().rosters("texts");
         return IntStream.range(0, 1_000)
                 .mapToObj(number -> prefix + number)
@@ -433,7 +433,7 @@ class MessagesInClusterTests {
     }
 
     private static void awaitBalance(ConfigurableApplicationContext instance) {
-        KindRosters rosters =
+        BatchingRosters rosters =
                 instance.getBean(WorkerEngine.class).runningKinds().rosters("texts");
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> Math.abs(2 * rosters.own().size() - rosters.all().size()) <= 1

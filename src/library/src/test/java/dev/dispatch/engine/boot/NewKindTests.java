@@ -3,7 +3,7 @@ package dev.dispatch.engine.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.NeedsBrowser;
@@ -183,7 +183,7 @@ class NewKindTests {
         mails(first).enlist(MAILS);
         List<String> waiting = awaitShare(first);
         assertThat(mails(first).terminate(waiting.get(0))).isTrue();
-        KindRosters atOld = mailRosters(old);
+        BatchingRosters atOld = mailRosters(old);
 
         first.close();
         await().until(() -> !atOld.isServed() && atOld.own().isEmpty());
@@ -215,7 +215,7 @@ class NewKindTests {
         ConfigurableApplicationContext next = startNew(mails -> mails.enlist(MAILS), STORE);
         await().until(() -> !sent.isEmpty()
                 && StartAndStopTests.member(next).getPartitionService().isClusterSafe());
-        KindRosters atOld = mailRosters(old);
+        BatchingRosters atOld = mailRosters(old);
 
         MAILS.keySet().forEach(mails(next)::terminate);
         mails(next).enlist(Map.of("last", "draft"));
@@ -289,7 +289,7 @@ class NewKindTests {
                 "--dispatch.cluster.members=127.0.0.1:" + otherPort);
     }
 
-    private static KindRosters mailRosters(ConfigurableApplicationContext instance) {
+    private static BatchingRosters mailRosters(ConfigurableApplicationContext instance) {
         WorkerEngine engine = instance.getBean(WorkerEngine.class);
         // The wait can include the start of an application
         await().atMost(Duration.ofMinutes(3)).until(() -> engine.clusterKinds().containsKey("mails"));

@@ -13,7 +13,7 @@ import dev.dispatch.engine.call.testkit.ManualRoster;
 import dev.dispatch.engine.cluster.protocol.FollowUpCommand;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Turn;
@@ -46,7 +46,7 @@ class FollowUpDeliveryTests {
             ManualRoster.of(new Counter(), Integer.class, clock, JsonMapper.shared());
     private final Workers<Integer> counters =
             new KindWorkers<>(target.kind(), target, target, KeyChecker.WITHOUT_STORE, target, clock::now);
-    private final RosterAccess source = mock();
+    private final RosterClient source = mock();
     private final FollowUpDelivery delivery = new FollowUpDelivery(
             kind -> new FollowUpDelivery.Kind(
                     target.kind(), kind.equals(SOURCE.kind()) ? source : target, KeyChecker.WITHOUT_STORE),
@@ -74,7 +74,7 @@ class FollowUpDeliveryTests {
 
     @Test
     void followUpWhoseConfirmationsGetLostIsAppliedOnce() {
-        when(source.sum(argThat(commands -> commands.get(0) instanceof FollowUpCommand.Confirm)))
+        when(source.change(argThat(commands -> commands.get(0) instanceof FollowUpCommand.Confirm)))
                 .thenThrow(new WorkersUnavailableException("lost", null));
         for (int round = 0; round < 5; round++) {
             assertThatThrownBy(() -> delivery.deliver(SOURCE)).hasMessage("lost");
@@ -85,7 +85,7 @@ class FollowUpDeliveryTests {
     @Test
     void followUpThatTheNextOwnerLacksIsNotApplied() {
         ManualRoster<Integer> nextOwner = ManualRoster.of(new Counter(), Integer.class, clock, JsonMapper.shared());
-        when(source.sum(any())).then(call -> nextOwner.sum(call.getArgument(0)));
+        when(source.change(any())).then(call -> nextOwner.change(call.getArgument(0)));
         assertThat(delivery.deliver(SOURCE)).isEqualTo(Progress.BLOCKED);
         assertThat(countAfterAnHour()).isZero();
     }

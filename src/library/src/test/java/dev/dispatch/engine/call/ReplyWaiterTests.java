@@ -8,13 +8,13 @@ import static org.mockito.Mockito.verifyNoInteractions;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.FakeCluster;
-import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.MessageCommand.CallProgress;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.turn.pool.CallerLimit;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.testing.TestSettings;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
@@ -28,14 +28,14 @@ import org.junit.jupiter.api.Test;
 /** When a caller trusts a reply, and when it gives up. The tests play the part of the roster, and waits take no real time. */
 class ReplyWaiterTests {
     private final FakeCluster cluster = new FakeCluster();
-    private final RosterAccess rosters = mock();
+    private final RosterClient rosters = mock();
     private final Message.Caller caller = new Message.Caller(FakeCluster.PROCESS, 1);
     private final Message message = new Message(UUID.randomUUID(), "Ada", "Note", new byte[0], null, 0, null, caller);
     private final Reply success = new Reply(message.id(), "Ada", caller, 1, new byte[0], "", 0);
     private final Reply failure = new Reply(message.id(), "Ada", caller, 2, null, "No ink", 0);
 
     private Reply call(Acknowledgment... pushed) {
-        KindRosterClient client = new KindRosterClient(
+        ReplicatingClient client = new ReplicatingClient(
                 cluster.rosters, cluster.instances, TestSettings.of(), cluster::nanos, cluster::park);
         return new ReplyWaiter(rosters, client, cluster.acknowledgments, () -> Instant.EPOCH, cluster::newFuture)
                 .await(

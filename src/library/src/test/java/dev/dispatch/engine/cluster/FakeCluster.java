@@ -47,7 +47,7 @@ public final class FakeCluster {
     public static final RosterId ROSTER = new RosterId("counters", 0);
     public static final UUID PROCESS = new UUID(1, 1);
 
-    public final KindRosters rosters = mock();
+    public final BatchingRosters rosters = mock();
     public final Instances instances = mock();
     public final Acknowledgments acknowledgments = new Acknowledgments(PROCESS, (caller, all) -> {});
     public final Map.Entry<Integer, @Nullable Roster> entry = new SimpleEntry<>(ROSTER.key(), null);

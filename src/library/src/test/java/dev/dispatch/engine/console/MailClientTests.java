@@ -9,7 +9,7 @@ import dev.dispatch.engine.model.value.MessageSelection;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.WorkerSelection;
@@ -26,7 +26,7 @@ class MailClientTests {
     private static final int LIMIT = 10;
 
     private final WorkerRoster roster = new WorkerRoster();
-    private final MailClient client = new MailClient(new RepeatingAccess(), ids -> Map.of(), 3, null);
+    private final MailClient client = new MailClient(new RepeatingClient(), ids -> Map.of(), 3, null);
     private Runnable betweenCopies = () -> {};
 
     @Test
@@ -69,7 +69,7 @@ class MailClientTests {
     }
 
     /** Delivers each command twice, as after a lost answer. */
-    private final class RepeatingAccess implements RosterAccess {
+    private final class RepeatingClient implements RosterClient {
         @Override
         public Set<Integer> keys() {
             return Set.of(0);
@@ -81,7 +81,7 @@ class MailClientTests {
         }
 
         @Override
-        public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+        public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
             RosterCommand<Integer> command = Objects.requireNonNull(commands.get(0));
             command.run(roster);
             betweenCopies.run();

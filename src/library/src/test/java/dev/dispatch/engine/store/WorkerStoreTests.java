@@ -14,7 +14,7 @@ import static org.mockito.Mockito.withSettings;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.FakeCluster;
-import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.Exchange;
@@ -155,7 +155,7 @@ class WorkerStoreTests {
         assertThat(failures).isEmpty();
     }
 
-    private Map<String, KindRosters> kinds() {
+    private Map<String, BatchingRosters> kinds() {
         return KINDS.stream().collect(Collectors.toMap(kind -> kind, this::rosters));
     }
 
@@ -195,8 +195,8 @@ class WorkerStoreTests {
         return created;
     }
 
-    private KindRosters rosters(String kind) {
-        KindRosters rosters = mock(KindRosters.class, withSettings().stubOnly());
+    private BatchingRosters rosters(String kind) {
+        BatchingRosters rosters = mock(BatchingRosters.class, withSettings().stubOnly());
         when(rosters.own()).thenReturn(OWN);
         when(rosters.all()).thenReturn(IntStream.range(0, 54).boxed().collect(Collectors.toSet()));
         when(rosters.isServed()).thenReturn(true);

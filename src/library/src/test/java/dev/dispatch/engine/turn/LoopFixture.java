@@ -7,7 +7,7 @@ import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
@@ -76,7 +76,7 @@ final class LoopFixture {
     /** How much of {@link #now} comes from steps of the wall clock. */
     long clockStep;
 
-    final KindRosterClient client = mock(KindRosterClient.class, RETURNS_DEEP_STUBS);
+    final ReplicatingClient client = mock(ReplicatingClient.class, RETURNS_DEEP_STUBS);
     final Map<String, String> settings = new HashMap<>();
     final List<RosterNews> news = new ArrayList<>();
     long now = VirtualTime.START;

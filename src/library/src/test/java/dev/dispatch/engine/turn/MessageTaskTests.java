@@ -18,7 +18,7 @@ import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.turn.observation.TracePropagator;
 import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.simulation.VirtualTime;
@@ -284,9 +284,9 @@ class MessageTaskTests {
 
     @Test
     void reviewReturnsToAWorkerThatWasHandlingAMessage() {
-        RosterAccess rosters = mock();
+        RosterClient rosters = mock();
         when(rosters.pages(0)).then(call -> Stream.of(List.of(loop.ada())));
-        when(rosters.sum(any()))
+        when(rosters.change(any()))
                 .then(call -> call.<Map<Integer, RescheduleWorkers>>getArgument(0)
                         .values()
                         .iterator()

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.ClusterMonitor;
-import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.grid.cluster.Meters;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.worker.Turn;
 import java.time.InstantSource;
 import java.util.List;
@@ -23,7 +23,7 @@ public final class TurnInternals {
     /** Creates a loop without connection pools, rate limit or meters. */
     public static <S> TurnLoop<S> newLoop(
             WorkerKind<S> kind,
-            KindRosterClient client,
+            ReplicatingClient client,
             @Nullable Committer committer,
             InstantSource clock,
             Executor threads,
@@ -55,7 +55,7 @@ public final class TurnInternals {
 
     /** Reviews the schedules in one roster, as a process does that is alone after a deploy. */
     public static void reviewSchedules(
-            WorkerKind<?> kind, RosterAccess rosters, InstantSource clock, int key, UUID process) {
+            WorkerKind<?> kind, RosterClient rosters, InstantSource clock, int key, UUID process) {
         new ScheduleReview<>(kind, rosters, clock).run(Set.of(key), process, List.of(process));
     }
 }

@@ -20,8 +20,8 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.cluster.KindRosterClient;
-import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.ReplicatingClient;
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.Exchange;
@@ -85,7 +85,7 @@ class TurnLoopTests {
     private static final UUID PROCESS = new UUID(0, 1);
     private static final Map<Integer, SweepReport> LOADED = Map.of(7, new SweepReport(1, 0, true));
 
-    private final KindRosterClient client = mock(KindRosterClient.class, RETURNS_DEEP_STUBS);
+    private final ReplicatingClient client = mock(ReplicatingClient.class, RETURNS_DEEP_STUBS);
     private boolean isSuspended;
     private volatile Instant now = Instant.ofEpochMilli(VirtualTime.START);
     private Worker<String> worker = (state, turn) -> state;
@@ -293,7 +293,7 @@ class TurnLoopTests {
         WorkerRoster roster = rosterOf(1);
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
         Permit next = Permit.granted(2, 2);
-        KindRosters rosters = client.rosters();
+        BatchingRosters rosters = client.rosters();
         doAnswer(call -> {
                     Exchange.Answer answer = roster.exchange(call.getArgument(1), call.getArgument(2));
                     permit = answer.due().isEmpty() || permit.equals(next) ? permit : Permit.PENDING;
@@ -463,7 +463,7 @@ class TurnLoopTests {
         assertThat(entries(first)).allMatch(entry -> entry.attempt() != null);
         boolean stays = fateOfRoster.equals("stays");
         WorkerRoster roster = stays ? first : WorkerRoster.of(first.snapshot(), first.extras());
-        KindRosters rosters = client.rosters();
+        BatchingRosters rosters = client.rosters();
         doAnswer(call -> CompletableFuture.completedStage(roster.exchange(call.getArgument(1), call.getArgument(2))))
                 .when(rosters)
                 .exchange(eq(7), any(), any());

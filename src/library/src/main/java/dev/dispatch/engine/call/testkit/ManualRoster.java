@@ -18,7 +18,7 @@ import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.Placement;
@@ -40,7 +40,7 @@ import org.springframework.util.Assert;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The single roster of a kind in a test, whose turns a {@link ManualClock} runs. */
-public final class ManualRoster<S> implements RosterAccess, ReplySource, StoredEnds {
+public final class ManualRoster<S> implements RosterClient, ReplySource, StoredEnds {
     static final int KEY = 0;
 
     private static final UUID PROCESS = RetryBackoff.UNIT_TEST;
@@ -212,7 +212,7 @@ public final class ManualRoster<S> implements RosterAccess, ReplySource, StoredE
     }
 
     @Override
-    public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+    public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
         if (!roster.isServedBy(PROCESS)) {
             exchange(0, List.of()); // a roster collects news only for a watcher
         }

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.model.value.OutboxRow;
 import java.util.Set;
 
@@ -10,7 +10,7 @@ public final class OutboxWriter {
     private final OutboxInserter outbox;
     private final RelayNotifier owners;
 
-    public OutboxWriter(OutboxInserter outbox, KindRosters rosters) {
+    public OutboxWriter(OutboxInserter outbox, BatchingRosters rosters) {
         this.outbox = outbox;
         this.owners = new RelayNotifier(rosters);
     }

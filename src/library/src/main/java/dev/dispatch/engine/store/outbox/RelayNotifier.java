@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.model.value.WorkerId;
 import java.util.List;
 import java.util.Set;
@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  *
  * @param rosters of any kind, because all kinds share the same partitions
  */
-public record RelayNotifier(KindRosters rosters) {
+public record RelayNotifier(BatchingRosters rosters) {
 
     /** The most workers that one wake-up call names. With more, the commit is a fan-out. Its call names no workers, so that it does not delay other commits. */
     static final int MAX_NAMED = 100;

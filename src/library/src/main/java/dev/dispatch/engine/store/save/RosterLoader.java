@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.save;
 
-import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.grid.cluster.Permit;
@@ -121,7 +121,7 @@ final class RosterLoader {
         filled.forEach(loop.lostRows::loaded);
         // A kind may have left the cluster meanwhile
         List<RosterId> served = filled.keySet().stream()
-                .filter(id -> ((KindRosters) loop.rosters.of(id.kind())).isServed())
+                .filter(id -> ((BatchingRosters) loop.rosters.of(id.kind())).isServed())
                 .toList();
         Map<RosterId, Boolean> installed =
                 requests.submit(served, id -> new RosterCommand.LoadRoster(Objects.requireNonNull(filled.get(id))));

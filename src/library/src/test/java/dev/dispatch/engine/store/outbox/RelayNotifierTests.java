@@ -6,7 +6,7 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import com.hazelcast.cluster.Member;
-import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier.WakeUp;
 import dev.dispatch.grid.roster.RosterId;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class RelayNotifierTests {
 
-    private final KindRosters rosters = mock();
+    private final BatchingRosters rosters = mock();
     private final RelayNotifier notifier = new RelayNotifier(rosters);
     private final Member even = mock();
     private final Member odd = mock();

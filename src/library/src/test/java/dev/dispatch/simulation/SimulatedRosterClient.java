@@ -1,7 +1,7 @@
 package dev.dispatch.simulation;
 
 import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.WorkerSnapshot;
@@ -11,22 +11,22 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** The rosters as one thread of an instance sees them. Does what {@code ClusterRosters} does, without its lock. */
-final class SimulatedAccess implements RosterAccess {
+/** The rosters as one thread of an instance sees them. Does what {@code LifecycleGuard} does, without its lock. */
+final class SimulatedRosterClient implements RosterClient {
 
     private final WorkerSimulation world;
     private final SimulatedInstance instance;
     private int commands;
 
-    SimulatedAccess(WorkerSimulation world, SimulatedInstance instance) {
+    SimulatedRosterClient(WorkerSimulation world, SimulatedInstance instance) {
         this.world = world;
         this.instance = instance;
     }
 
     @Override
-    public int sum(Map<Integer, ? extends RosterCommand<Integer>> sent) {
+    public int change(Map<Integer, ? extends RosterCommand<Integer>> sent) {
         commands++;
-        return use(() -> instance.calls.sum(sent));
+        return use(() -> instance.calls.change(sent));
     }
 
     @Override

@@ -2,13 +2,13 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.HeapBudget;
 import dev.dispatch.engine.cluster.HeapLimit;
-import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.WorkerSnapshot;
@@ -22,9 +22,12 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The rosters of a kind in the cluster. Refuses calls before this instance has joined, and after it has begun to leave. Thread-safe. */
-final class ClusterRosters implements RosterAccess, ReplySource {
-    private record Connection(KindRosterClient client, ReplySource replies, HeapBudget heap) {}
+/**
+ * Refuses the calls of a kind before this instance has joined the cluster, and after it has begun to leave. In between,
+ * it passes them to the client of the cluster. Thread-safe.
+ */
+final class LifecycleGuard implements RosterClient, ReplySource {
+    private record Connection(ReplicatingClient client, ReplySource replies, HeapBudget heap) {}
 
     /** Each change holds the read lock. */
     private final ReadWriteLock changes = new ReentrantReadWriteLock();
@@ -33,7 +36,7 @@ final class ClusterRosters implements RosterAccess, ReplySource {
     private volatile @Nullable String refusal;
 
     /** Accepts calls from now on. */
-    void open(KindRosterClient client, ReplySource replies, HeapBudget heap) {
+    void open(ReplicatingClient client, ReplySource replies, HeapBudget heap) {
         connection = new Connection(client, replies, heap);
     }
 
@@ -95,12 +98,12 @@ final class ClusterRosters implements RosterAccess, ReplySource {
     }
 
     @Override
-    public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+    public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
         changes.readLock().lock();
         try {
-            KindRosterClient client = connection().client();
+            ReplicatingClient client = connection().client();
             client.gate().requireNotSuspended();
-            return client.sum(commands);
+            return client.change(commands);
         } finally {
             changes.readLock().unlock();
         }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class RosterAccessTests {
+class RosterClientTests {
     private final TestWorkers<Integer> workers =
             new TestWorkers<>((state, turn) -> state, Integer.class, Instant.parse("2027-03-01T00:00:00Z"));
 

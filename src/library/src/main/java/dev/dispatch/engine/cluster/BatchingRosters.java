@@ -21,13 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The rosters of one kind of an application. Commands for a single roster travel by the {@link Transport}. */
-public class KindRosters extends Rosters {
+/** The rosters of one kind of an application. The {@link Transport} sends the commands for single rosters in batches. */
+public class BatchingRosters extends Rosters {
     private final Transport transport;
     private final Map<Integer, EntryId> entries = new HashMap<>();
     private volatile boolean isServed = true;
 
-    public KindRosters(
+    public BatchingRosters(
             HazelcastInstance hazelcast,
             Transport transport,
             Instances instances,

@@ -37,12 +37,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a call returns or fails, and what it says then. The tests play the part of the commit loop. */
-class DurableCallClientTests {
+class DurableClientTests {
 
     private final FakeCluster cluster = new FakeCluster();
     private @Nullable String outage;
 
-    DurableCallClientTests() {
+    DurableClientTests() {
         Committer committer = mock();
         when(committer.instances()).thenReturn(cluster.instances);
         when(committer.outage()).then(call -> outage);
@@ -145,7 +145,7 @@ class DurableCallClientTests {
 
         int answer = hasStore
                 ? call("stored", update(read))
-                : client("memory").sum(Map.of(FakeCluster.ROSTER.key(), update(read)));
+                : client("memory").change(Map.of(FakeCluster.ROSTER.key(), update(read)));
 
         assertThat(answer).isEqualTo(CallHandler.UpdateResult.OUTDATED.ordinal());
         @SuppressWarnings("unchecked") // all operations are on rosters
@@ -172,14 +172,14 @@ class DurableCallClientTests {
     }
 
     private int call(String acknowledge, RosterCommand<Integer> command) {
-        return new DurableCallClient(FakeCluster.ROSTER.kind(), client(acknowledge), cluster.acknowledgments)
-                .sum(Map.of(FakeCluster.ROSTER.key(), command));
+        return new DurableClient(FakeCluster.ROSTER.kind(), client(acknowledge), cluster.acknowledgments)
+                .change(Map.of(FakeCluster.ROSTER.key(), command));
     }
 
-    private KindRosterClient client(String acknowledge) {
+    private ReplicatingClient client(String acknowledge) {
         DispatchProperties properties =
                 TestSettings.of("dispatch.store.acknowledge=" + acknowledge, "dispatch.store.file=unused");
-        return new KindRosterClient(cluster.rosters, cluster.instances, properties, cluster::nanos, cluster::park);
+        return new ReplicatingClient(cluster.rosters, cluster.instances, properties, cluster::nanos, cluster::park);
     }
 
     private void assertFails(String acknowledge, String message) {

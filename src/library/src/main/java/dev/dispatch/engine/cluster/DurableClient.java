@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Makes the calls of an application with a store. A call returns when the backups have its change, and then the store, as far as
  * {@code dispatch.store.acknowledge} asks for that. Thread-safe.
  */
-public final class DurableCallClient extends KindRosterClient {
+public final class DurableClient extends ReplicatingClient {
 
     final String kind;
     final Acknowledgments acknowledgments;
@@ -24,14 +24,14 @@ public final class DurableCallClient extends KindRosterClient {
     /** Caches the id of the present load of each roster, which each call must name. An owner corrects an outdated id in its reply. */
     final Map<Integer, Long> loads = new ConcurrentHashMap<>();
 
-    public DurableCallClient(String kind, KindRosterClient client, Acknowledgments acknowledgments) {
+    public DurableClient(String kind, ReplicatingClient client, Acknowledgments acknowledgments) {
         super(client.rosters(), client.instances(), client.properties(), client.nanoTime(), client.parkNanos());
         this.kind = kind;
         this.acknowledgments = acknowledgments;
     }
 
     @Override
-    public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+    public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
         long start = nanoTime().getAsLong();
         Permit permit = awaitPermit(start, Gate.REFUSED);
         gate().admitChange();

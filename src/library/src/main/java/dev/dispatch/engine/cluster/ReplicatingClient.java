@@ -7,7 +7,7 @@ import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.RequestRetrier;
-import dev.dispatch.grid.registry.RosterClient;
+import dev.dispatch.grid.registry.RetryingClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.CallTimes;
@@ -19,10 +19,13 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The client for the rosters of an application's kind. With a store, changes go through a {@link DurableCallClient} instead. Thread-safe. */
-public class KindRosterClient extends RosterClient {
-    public KindRosterClient(
-            KindRosters rosters,
+/**
+ * Makes the calls of an application. A call returns when the backups have its change. With a store, calls go through a
+ * {@link DurableClient} instead. Thread-safe.
+ */
+public class ReplicatingClient extends RetryingClient {
+    public ReplicatingClient(
+            BatchingRosters rosters,
             Instances instances,
             DispatchProperties properties,
             LongSupplier nanoTime,
@@ -31,12 +34,12 @@ public class KindRosterClient extends RosterClient {
     }
 
     @Override
-    public KindRosters rosters() {
-        return (KindRosters) super.rosters();
+    public BatchingRosters rosters() {
+        return (BatchingRosters) super.rosters();
     }
 
     @Override
-    public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+    public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
         return this.<Integer>deliver(commands, MemoryCall::new, nanoTime().getAsLong(), gate().admitChange())
                 .values()
                 .stream()
