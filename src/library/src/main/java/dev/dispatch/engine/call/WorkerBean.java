@@ -1,5 +1,9 @@
 package dev.dispatch.engine.call;
 
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.beans.factory.BeanFactory;
+import dev.dispatch.engine.turn.WorkerSettings;
+import dev.dispatch.engine.turn.TestEnvironment;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Receiver;
@@ -87,6 +91,11 @@ record WorkerBean(String name, String kind, ResolvableType type) {
         return arguments.length > index
                 ? arguments[index]
                 : mapper.constructType(bean.as(supertype).getGeneric(index).toClass());
+    }
+
+    WorkerSettings settings(BeanFactory beans) {
+        TestEnvironment environment = new TestEnvironment(beans.getBean(ConfigurableEnvironment.class));
+        return WorkerSettings.of(environment.settingsOf(kind, Map.of()), kind);
     }
 
     ResolvableType state() {

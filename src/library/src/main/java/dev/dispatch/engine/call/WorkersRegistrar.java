@@ -1,16 +1,17 @@
 package dev.dispatch.engine.call;
 
+import tools.jackson.databind.JavaType;
+import dev.dispatch.engine.state.MessageCodec;
+import dev.dispatch.engine.state.TypeCheck;
 import static dev.dispatch.engine.turn.LibrarySetting.RECURRING_KIND;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
 import dev.dispatch.engine.state.StateCodec;
-import dev.dispatch.engine.turn.TestEnvironment;
 import dev.dispatch.engine.turn.TurnObserver;
 import dev.dispatch.engine.turn.TurnRollbackInterceptor;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.engine.turn.observation.MicrometerTracePropagator;
 import dev.dispatch.engine.turn.observation.TracePropagator;
 import dev.dispatch.engine.turn.recurring.Job;
@@ -59,9 +60,10 @@ public record WorkersRegistrar(
         List<WorkerBean> workers = WorkerBean.findAll(beans);
         List<RecurringMethod> jobs = RecurringMethod.findAll(beans);
         List<String> kinds = new ArrayList<>();
+        TypeCheck types = new TypeCheck();
         for (WorkerBean bean : workers) {
             kinds.add(bean.kind());
-            registerWorkers(registry, bean.kind(), bean.state(), true, () -> kind(beans, bean));
+            registerWorkers(registry, bean.kind(), bean.state(), true, () -> kind(beans, bean, types));
         }
         if (!jobs.isEmpty()) {
             String kind = jobKind(beans, kinds);
@@ -79,6 +81,7 @@ public record WorkersRegistrar(
                     () -> beans.getBean(JobRegistry.class).toKind(kind, observer(beans, kind), InstantSource.system()));
         }
         checkKinds.accept(kinds);
+        register(registry, "dispatchGiveUpCheck", new RootBeanDefinition(GiveUpCheck.class, () -> new GiveUpCheck(beans, workers)));
         TurnRollbackInterceptor.register(registry, methodsWithTurnByBean(jobs));
         if (!registry.containsBeanDefinition(DeclaredTypeCheck.BEAN)) { // a test slice has no auto-configuration
             register(
@@ -133,20 +136,20 @@ public record WorkersRegistrar(
     }
 
     @SuppressWarnings("unchecked") // the bean has declared its type
-    private static <S> WorkerKind<S> kind(BeanFactory beans, WorkerBean bean) {
+    private static <S> WorkerKind<S> kind(BeanFactory beans, WorkerBean bean, TypeCheck types) {
         String kind = bean.kind();
         JsonMapper mapper = beans.getBeanProvider(JsonMapper.class)
                 .getIfUnique(() -> JsonMapper.builder().findAndAddModules().build());
+        JavaType state = WorkerBean.typeArgument(mapper, bean.type(), Worker.class, 0);
+        MessageCodec messages = ReceiverTypes.messagesOf(mapper, bean.type(), kind);
+        types.warnAbout(mapper, state, messages);
         return new WorkerKind<S>(
                         kind,
                         SingletonSupplier.of(() -> (Worker<S>) beans.getBean(bean.name(), Worker.class)),
-                        new StateCodec<>(mapper, WorkerBean.typeArgument(mapper, bean.type(), Worker.class, 0)),
-                        WorkerSettings.of(
-                                new TestEnvironment(beans.getBean(ConfigurableEnvironment.class))
-                                        .settingsOf(kind, Map.of()),
-                                kind),
+                        new StateCodec<>(mapper, state),
+                        bean.settings(beans),
                         observer(beans, kind))
-                .withMessages(ReceiverTypes.messagesOf(mapper, bean.type(), kind));
+                .withMessages(messages);
     }
 
     /** Spring itself depends on the API of observations, but not on that of traces. */

@@ -144,7 +144,7 @@ final class ComparedFields extends ValueSerializerModifier {
         for (AnnotatedMethod method : type.memberMethods()) {
             if (isExcluded(config, method)) {
                 excluded.add(PropertyNames.normalize(method.getName()));
-                excluded.add(PropertyNames.normalize(method.getName().replaceFirst("^(get|set|is)(?=\\p{Lu})", "")));
+                excluded.add(PropertyNames.withoutPrefix(method.getName()));
             }
         }
         return excluded;

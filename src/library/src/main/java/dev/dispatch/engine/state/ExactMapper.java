@@ -1,5 +1,6 @@
 package dev.dispatch.engine.state;
 
+import tools.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.text.SimpleDateFormat;
@@ -131,7 +132,7 @@ final class ExactMapper {
         handlers.forEach(mapper::addHandler);
     }
 
-    /** Overrules the annotations that drop values. */
+    /** Overrules the annotations that drop values, and reads an enum constant by its name and by its label. */
     private static final class Overrides extends AnnotationIntrospectorPair {
         Overrides(AnnotationIntrospector application) {
             super(application, NopAnnotationIntrospector.instance);
@@ -146,6 +147,13 @@ final class ExactMapper {
         public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated annotated) {
             JsonIgnoreProperties.Value ignored = super.findPropertyIgnoralByName(config, annotated);
             return ignored == null ? JsonIgnoreProperties.Value.empty() : ignored.withoutIgnoreUnknown();
+        }
+
+        @Override
+        public void findEnumAliases(
+                MapperConfig<?> config, AnnotatedClass type, Enum<?>[] constants, String[][] aliases) {
+            super.findEnumAliases(config, type, constants, aliases);
+            EnumLabels.addAliases(_primary, config, type, constants, aliases);
         }
     }
 }

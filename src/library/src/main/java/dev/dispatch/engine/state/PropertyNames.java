@@ -22,6 +22,11 @@ record PropertyNames(Class<?> type, List<Property> properties, Set<String> ignor
         return SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
     }
 
+    /** The {@linkplain #normalize normalized} name of the property that a getter or a setter stands for. */
+    static String withoutPrefix(String method) {
+        return normalize(method.replaceFirst("^(get|set|is)(?=\\p{Lu})", ""));
+    }
+
     /** Returns a copy that also has properties of these names. */
     PropertyNames with(Set<String> names) {
         List<Property> all = new ArrayList<>(properties);

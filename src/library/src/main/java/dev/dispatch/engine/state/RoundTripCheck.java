@@ -116,7 +116,7 @@ final class RoundTripCheck {
                     if (visited != null) {
                         visited.remove(value);
                     }
-                    return difference.inField(value.getClass(), field.field().getName());
+                    return difference.in(field.field());
                 }
             }
             return null;

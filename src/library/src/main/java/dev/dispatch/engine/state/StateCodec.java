@@ -1,5 +1,6 @@
 package dev.dispatch.engine.state;
 
+import tools.jackson.databind.exc.MismatchedInputException;
 import dev.dispatch.worker.Workers;
 import java.util.List;
 import java.util.Set;
@@ -54,6 +55,7 @@ public final class StateCodec<S> {
     private final ComparedFields fields = new ComparedFields();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
     private final RoundTripCheck comparison;
+    private final Remedies remedies;
     private final ObjectWriter exactWriter;
     private final ObjectWriter applicationWriter;
     private final SingletonSupplier<ObjectWriter> filteringWriter;
@@ -72,6 +74,7 @@ public final class StateCodec<S> {
         ObjectMapper exact = ExactMapper.from(mapper, type, fields, new FieldNameInspector(false), !isMessage);
         this.type = type.getRawClass();
         this.comparison = new RoundTripCheck(fields, exact);
+        this.remedies = new Remedies(mapper);
         this.exactWriter = exact.writerFor(type);
         this.applicationWriter = mapper.writerFor(type).without(SerializationFeature.INDENT_OUTPUT);
         this.filteringWriter = SingletonSupplier.of(() -> ExactMapper.from(
@@ -241,7 +244,7 @@ public final class StateCodec<S> {
             throw new IllegalArgumentException(cannotKeep("it cannot be read back: " + reasonAndRemedy(e)), e);
         }
         if (difference != null) {
-            throw new IllegalArgumentException(cannotKeep(difference.describe()));
+            throw new IllegalArgumentException(cannotKeep(difference.describe(remedies)));
         }
         return json;
     }
@@ -278,30 +281,27 @@ public final class StateCodec<S> {
         return LINE_BREAK.matcher(text).replaceAll(" ");
     }
 
-    private static String reasonAndRemedy(RuntimeException failure) {
+    private String reasonAndRemedy(RuntimeException failure) {
         if (failure instanceof InvalidDefinitionException e && e.getType() != null) {
-            Class<?> unreadable = e.getType().getRawClass();
-            if (e.getType().isAbstract() && unreadable.getName().startsWith("java.")) {
-                return "%s%s is abstract. Declare a concrete type, or mark the field with @JsonIgnore"
-                        .formatted(path(e), unreadable.getSimpleName());
-            }
-            if (e.getType().isAbstract()) {
-                return "%s%s is abstract, and the JSON names no subtype. Annotate it with @JsonTypeInfo(use = Id.SIMPLE_NAME)%s"
-                        .formatted(
-                                path(e), unreadable.getSimpleName(), unreadable.isSealed() ? "" : " and @JsonSubTypes");
-            }
-            return reason(e) + ". " + RoundTripDifference.remedyFor(unreadable);
+            String remedy = remedies.forClass(e.getType().getRawClass());
+            return e.getType().isAbstract() ? path(e) + remedy : reason(e) + ". " + remedy;
         }
-        return reason(failure) + ". Use a value that Jackson can read, or mark the field with @JsonIgnore";
+        return reason(failure) + ". " + remedies.forMismatch(targetOf(failure));
     }
 
     private static String remedyForConstant(RuntimeException failure) {
-        boolean isConstant = (failure instanceof InvalidFormatException format
-                        && format.getTargetType() != null
-                        && format.getTargetType().isEnum())
-                || (failure instanceof ValueInstantiationException creation
-                        && creation.getType().isEnumType());
-        return isConstant ? ". If the constant was renamed or removed, name it in @JsonAlias on another constant" : "";
+        boolean isUnknown = failure instanceof InvalidFormatException || failure instanceof ValueInstantiationException;
+        return isUnknown && targetOf(failure).isEnum() ? ". " + Remedies.forConstant(targetOf(failure)) : "";
+    }
+
+    /** The class that Jackson has failed to read, or {@code Object} if the failure does not say. */
+    private static Class<?> targetOf(RuntimeException failure) {
+        if (failure instanceof ValueInstantiationException creation) {
+            return creation.getType().getRawClass();
+        }
+        return failure instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null
+                ? mismatch.getTargetType()
+                : Object.class;
     }
 
     private static String reason(RuntimeException failure) {

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.state;
 
+import java.util.Set;
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import java.nio.charset.StandardCharsets;
 import java.util.function.UnaryOperator;
@@ -33,6 +34,17 @@ final class Codecs {
     static <S> S copy(JsonMapper mapper, S state) {
         StateCodec<S> codec = codec(mapper, (Class<S>) state.getClass());
         return codec.read(codec.write(state)).state();
+    }
+
+    /** What the check at the start says about a type. */
+    static Set<String> findings(Class<?> type) {
+        return findings(JsonMapper.shared(), type);
+    }
+
+    static Set<String> findings(JsonMapper mapper, Class<?> type) {
+        TypeInspector inspector = new TypeInspector(mapper);
+        inspector.visit(mapper.constructType(type));
+        return inspector.findings();
     }
 
     /** Returns the JSON after a turn. */

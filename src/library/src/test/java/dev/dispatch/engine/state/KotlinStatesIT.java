@@ -1,5 +1,7 @@
 package dev.dispatch.engine.state;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static dev.dispatch.engine.state.Codecs.copy;
 import static dev.dispatch.engine.state.Codecs.json;
 import static dev.dispatch.engine.state.Codecs.text;
@@ -12,12 +14,10 @@ import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.testing.Nightly;
 import java.io.File;
 import java.io.IOException;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -33,6 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
 class KotlinStatesIT {
     private static final Path JARS = Path.of("src/library/target/kotlin").toAbsolutePath();
     private static final String SOURCE = """
+            import com.fasterxml.jackson.annotation.*
             import java.math.BigDecimal
             import java.time.ZonedDateTime
             import kotlin.time.Duration
@@ -57,6 +58,27 @@ class KotlinStatesIT {
                 "Ada", BigDecimal("10.50"), null, ZonedDateTime.parse("2027-03-27T09:00+01:00[Europe/Berlin]"), emptyList(), false)
             fun counted() = Counter(3)
             fun poll() = Poll(Duration.parse("1.5s"), Duration.parse("3d"), listOf(Duration.parse("1ns")))
+
+            data class Private(val id: String, private val pin: Int = 0)
+            data class PrivateMended(val id: String, @JsonProperty private val pin: Int = 0)
+            data class Internal(val id: String, internal val pin: Int = 0)
+            data class InternalMended(val id: String, @JsonProperty internal val pin: Int = 0)
+            class Body(val id: String) { val token = java.util.UUID.randomUUID() }
+            class BodyMended(val id: String) { @JsonProperty val token = java.util.UUID.randomUUID() }
+            sealed interface Shape { data class Circle(val radius: Int) : Shape }
+            @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+            sealed interface NamedShape { data class Circle(val radius: Int) : NamedShape; data object None : NamedShape }
+            data class Sealed(val shape: Shape)
+            data class SealedMended(val shapes: List<NamedShape>)
+            data class Filter(val pattern: Regex)
+            data class FilterMended(val pattern: java.util.regex.Pattern)
+            data class Steps(val all: Sequence<Int>)
+            data class StepsMended(val all: List<Int>)
+
+            fun all() = listOf(
+                Private("a", 1), PrivateMended("a", 1), Internal("a", 1), InternalMended("a", 1), Body("a"), BodyMended("a"),
+                Sealed(Shape.Circle(1)), SealedMended(listOf(NamedShape.Circle(1), NamedShape.None)),
+                Filter(Regex("a")), FilterMended(Regex("a").toPattern()), Steps(sequenceOf(1)), StepsMended(listOf(1)))
             """;
 
     private static URLClassLoader classes;
@@ -66,38 +88,26 @@ class KotlinStatesIT {
     static void compile(@TempDir Path directory) throws IOException, InterruptedException {
         assertThat(JARS).as("what ./mvnw dependency:copy@kotlin makes").isDirectory();
         Path source = Files.writeString(directory.resolve("States.kt"), SOURCE);
-        Path log = directory.resolve("log");
         String libraries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .filter(jar -> jar.contains("jetbrains"))
+                .filter(jar -> jar.contains("jetbrains") || jar.contains("jackson-annotations"))
                 .collect(Collectors.joining(File.pathSeparator));
-        Process compiler = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        JARS + File.separator + "*" + File.pathSeparator + libraries,
-                        "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler",
-                        "-no-stdlib",
-                        "-no-reflect",
-                        "-cp",
-                        libraries,
-                        "-d",
-                        directory.toString(),
-                        source.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            assertThat(compiler.waitFor(5, TimeUnit.MINUTES)).isTrue();
-            assertThat(compiler.exitValue()).as(Files.readString(log)).isZero();
-        } finally {
-            compiler.destroyForcibly();
-        }
-        classes = new URLClassLoader(
-                new URL[] {
-                    directory.toUri().toURL(),
-                    JARS.resolve("jackson-module-kotlin.jar").toUri().toURL()
-                },
-                KotlinStatesIT.class.getClassLoader());
+        classes = CompiledStates.compile(
+                directory,
+                List.of(JARS.resolve("jackson-module-kotlin.jar")),
+                "java",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                JARS + File.separator + "*" + File.pathSeparator + libraries,
+                "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler",
+                "-no-stdlib",
+                "-no-reflect",
+                "-jvm-target",
+                "17",
+                "-cp",
+                libraries,
+                "-d",
+                directory.toString(),
+                source.toString());
         withModule = JsonMapper.builder().findAndAddModules(classes).build();
     }
 
@@ -117,6 +127,7 @@ class KotlinStatesIT {
         for (Object state : List.of(state("defaults"), state("changed"), state("counted"))) {
             assertThat(copy(withModule, state)).isEqualTo(state);
             assertThat(copy(sparse, state)).isEqualTo(state);
+            assertThat(Codecs.findings(withModule, state.getClass())).isEmpty();
         }
     }
 
@@ -146,6 +157,21 @@ class KotlinStatesIT {
                     .withMessageContaining("jackson-module-kotlin")
                     .withMessageNotContaining("\n");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Private  | Annotate the field with @JsonProperty
+            Internal | Annotate the field with @JsonProperty
+            Body     | Annotate the field with @JsonProperty
+            Sealed   | Annotate it with @JsonTypeInfo(use = Id.SIMPLE_NAME)
+            Filter   | Use a type of Java instead
+            Steps    | Use a type of Java instead
+            """)
+    void adviceOfARefusalWorks(String type, String advice) throws ReflectiveOperationException {
+        Class<?> states = classes.loadClass("StatesKt");
+        CompiledStates.assertAdviceWorks(
+                withModule, CompiledStates.find(states, type), advice, CompiledStates.find(states, type + "Mended"));
     }
 
     @Test

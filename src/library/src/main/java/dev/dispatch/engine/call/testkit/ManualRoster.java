@@ -1,5 +1,8 @@
 package dev.dispatch.engine.call.testkit;
 
+import tools.jackson.databind.JavaType;
+import dev.dispatch.engine.state.MessageCodec;
+import dev.dispatch.engine.state.TypeCheck;
 import dev.dispatch.engine.call.ReceiverTypes;
 import dev.dispatch.engine.call.ReplySource;
 import dev.dispatch.engine.call.StoredEnds;
@@ -86,12 +89,12 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
     public static <S> ManualRoster<S> of(Worker<S> worker, Class<S> state, ManualClock clock, JsonMapper mapper) {
         String name = clock.nextKindName();
         WorkerSettings defaults = WorkerSettings.of(new Binder(List.of()), name);
-        StateCodec<S> codec = new StateCodec<>(mapper, mapper.constructType(state));
-        WorkerKind<S> kind = new WorkerKind<>(name, () -> worker, codec, defaults)
-                .withMessages(ReceiverTypes.messagesOf(
-                        mapper,
-                        ResolvableType.forInstance(worker),
-                        worker.getClass().getName()));
+        JavaType type = mapper.constructType(state);
+        MessageCodec messages = ReceiverTypes.messagesOf(
+                mapper, ResolvableType.forInstance(worker), worker.getClass().getName());
+        new TypeCheck().warnAbout(mapper, type, messages);
+        WorkerKind<S> kind =
+                new WorkerKind<S>(name, () -> worker, new StateCodec<>(mapper, type), defaults).withMessages(messages);
         return new ManualRoster<>(kind, clock, (any, key, news) -> {});
     }
 

@@ -1,0 +1,92 @@
+package dev.dispatch.engine.state;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.AnnotatedClass;
+
+/**
+ * Deals with enums whose {@code toString()} is a label. Jackson 3 writes the label by default, while Jackson 2 and some
+ * mappers write the name. So a store can have both.
+ */
+final class EnumLabels {
+    private EnumLabels() {}
+
+    static boolean hasLabels(Class<?> type) {
+        return Stream.of(constantsOf(type)).anyMatch(EnumLabels::hasLabel);
+    }
+
+    /** The constants that have a label, and no text of their own such as {@code @JsonProperty} gives. */
+    static List<Enum<?>> unpinned(MapperConfig<?> config, AnnotatedClass type) {
+        Enum<?>[] all = constantsOf(type.getRawType());
+        String[] pinned = config.getAnnotationIntrospector().findEnumValues(config, type, all, new String[all.length]);
+        return IntStream.range(0, all.length)
+                .filter(index -> pinned[index] == null && hasLabel(all[index]))
+                .<Enum<?>>mapToObj(index -> all[index])
+                .toList();
+    }
+
+    /**
+     * Makes the name and the label of each constant its aliases, unless that text could also mean another constant.
+     *
+     * @param aliases those of {@code constants} that the application has declared
+     */
+    static void addAliases(
+            AnnotationIntrospector application,
+            MapperConfig<?> config,
+            AnnotatedClass type,
+            Enum<?>[] constants,
+            String[][] aliases) {
+        if (!hasLabels(type.getRawType())) {
+            return;
+        }
+        Map<String, Set<Enum<?>>> meanings = meanings(application, config, type);
+        for (int index = 0; index < constants.length; index++) {
+            Set<Enum<?>> only = Set.of(constants[index]);
+            Stream<String> added = nameAndLabel(constants[index])
+                    .filter(text -> only.equals(meanings.get(text)))
+                    .filter(text -> !text.chars().allMatch(Character::isDigit)); // that could be an ordinal
+            aliases[index] = Stream.concat(Stream.ofNullable(aliases[index]).flatMap(Stream::of), added)
+                    .toArray(String[]::new);
+        }
+    }
+
+    /** The constants that each text can mean. Case does not count, because the mapper or a field may ignore it. */
+    private static Map<String, Set<Enum<?>>> meanings(
+            AnnotationIntrospector application, MapperConfig<?> config, AnnotatedClass type) {
+        Enum<?>[] all = constantsOf(type.getRawType());
+        String[] pinned = application.findEnumValues(config, type, all, new String[all.length]);
+        String[][] aliases = new String[all.length][];
+        application.findEnumAliases(config, type, all, aliases);
+        Map<String, Set<Enum<?>>> meanings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (int index = 0; index < all.length; index++) {
+            List<String> texts = new ArrayList<>(nameAndLabel(all[index]).toList());
+            Stream.ofNullable(pinned[index]).forEach(texts::add);
+            Stream.ofNullable(aliases[index]).flatMap(Stream::of).forEach(texts::add);
+            for (String text : texts) {
+                meanings.computeIfAbsent(text, any -> new HashSet<>()).add(all[index]);
+            }
+        }
+        return meanings;
+    }
+
+    private static Stream<String> nameAndLabel(Enum<?> constant) {
+        return Stream.of(constant.name(), constant.toString()).filter(Objects::nonNull);
+    }
+
+    private static boolean hasLabel(Enum<?> constant) {
+        return !constant.name().equals(constant.toString());
+    }
+
+    private static Enum<?>[] constantsOf(Class<?> type) {
+        return type.getEnumConstants() instanceof Enum<?>[] constants ? constants : new Enum<?>[0];
+    }
+}

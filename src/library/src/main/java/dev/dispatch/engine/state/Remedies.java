@@ -1,0 +1,161 @@
+package dev.dispatch.engine.state;
+
+import java.util.Optional;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.core.KotlinDetector;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
+import tools.jackson.databind.ObjectMapper;
+
+/**
+ * Says what to change in a class that Jackson cannot keep. The warnings at the start and the refusals of values give the
+ * same advice.
+ */
+final class Remedies {
+    private static final Pattern FLAG = Pattern.compile("is\\p{Lu}.*");
+
+    private static final String KOTLIN_MODULE = "Add tools.jackson.module:jackson-module-kotlin to the mapper";
+    private static final String LOMBOK_CONFIG =
+            "add lombok.jacksonized.jacksonVersion += 3 to lombok.config (Lombok 1.18.44 or later)";
+
+    private final boolean hasKotlinModule;
+
+    Remedies(ObjectMapper mapper) {
+        hasKotlinModule = mapper.deserializationConfig().getAnnotationIntrospector().allIntrospectors().stream()
+                .anyMatch(each -> each.getClass().getName().startsWith("tools.jackson.module.kotlin."));
+    }
+
+    /** For a class that Jackson cannot create. */
+    String forClass(Class<?> type) {
+        String name = type.getSimpleName();
+        if (isForeign(type)) {
+            return forForeign(type);
+        }
+        for (Class<?> annotation : Jackson2.ignored(Stream.of(type.getAnnotations()))) {
+            if (annotation.getSimpleName().equals("JsonDeserialize")) {
+                return forAnnotation(annotation, name, true);
+            }
+        }
+        if (Modifier.isAbstract(type.getModifiers())) {
+            return forAbstract(type);
+        }
+        if (KotlinDetector.isKotlinType(type)) {
+            return hasKotlinModule ? "Declare the properties of %s in its primary constructor".formatted(name) : KOTLIN_MODULE;
+        }
+        if (ClassUtils.getStaticMethod(type, "builder") != null) {
+            return "Make %s a record, or annotate it with Lombok's @Jacksonized and %s".formatted(name, LOMBOK_CONFIG);
+        }
+        if (Stream.of(type.getConstructors()).anyMatch(Remedies::lacksParameterNames)) {
+            return "Make %s a record, or compile it with -parameters".formatted(name);
+        }
+        return forRenamedFlag(type)
+                .orElse("Make %s a record, or give it a public constructor with all fields".formatted(name));
+    }
+
+    /** Whether the class belongs to a library that Jackson 3 does not know by itself. */
+    static boolean isForeign(Class<?> type) {
+        return Jackson2.owns(type) || type.getName().startsWith("kotlin.");
+    }
+
+    private String forForeign(Class<?> type) {
+        String name = type.getName();
+        if (Jackson2.owns(type)) {
+            return "%s belongs to Jackson 2, but Dispatch uses Jackson 3. Declare the field as %s"
+                    .formatted(type.getSimpleName(), Jackson2.successorOf(type));
+        }
+        if (name.equals("kotlin.time.Duration")) {
+            return "Use java.time.Duration, or enable KotlinFeature.UseJavaDurationConversion in the KotlinModule";
+        }
+        return hasKotlinModule || name.startsWith("kotlin.time.") || name.startsWith("kotlin.uuid.")
+                ? "Use a type of Java instead, or register a serializer and a deserializer for it"
+                : KOTLIN_MODULE;
+    }
+
+    private static String forAbstract(Class<?> type) {
+        return type.getName().startsWith("java.")
+                ? "%s is abstract. Declare a concrete type, or mark the field with @JsonIgnore"
+                        .formatted(type.getSimpleName())
+                : "%s is abstract, and the JSON names no subtype. Annotate it with @JsonTypeInfo(use = Id.SIMPLE_NAME)%s"
+                        .formatted(type.getSimpleName(), type.isSealed() ? "" : " and @JsonSubTypes");
+    }
+
+    /** For a class that Jackson can create, but not from the JSON that it has written. */
+    String forMismatch(Class<?> type) {
+        return lacksKotlinModule(type)
+                ? KOTLIN_MODULE
+                : forRenamedFlag(type).orElse("Use a value that Jackson can read, or mark the field with @JsonIgnore");
+    }
+
+    /** Jackson ignores a constructor whose only parameter is such a flag. */
+    private Optional<String> forRenamedFlag(Class<?> type) {
+        return Stream.of(type.getDeclaredFields())
+                .filter(Remedies::isRenamedByGetter)
+                .findFirst()
+                .map(this::forField);
+    }
+
+    /** For a field whose value does not come back. */
+    String forField(Field field) {
+        Class<?> owner = field.getDeclaringClass();
+        if (isForeign(owner)) {
+            return forForeign(owner);
+        }
+        if (lacksKotlinModule(owner)) {
+            return KOTLIN_MODULE;
+        }
+        if (isRenamedByGetter(field)) { // the getter and the JSON then stay as they are
+            return "Rename the field %s to %s"
+                    .formatted(field.getName(), StringUtils.uncapitalize(field.getName().substring(2)));
+        }
+        boolean isAnnotated = Stream.of(field.getAnnotations())
+                .anyMatch(each -> each.annotationType().getName().contains(".jackson."));
+        return owner.isRecord() || isAnnotated
+                ? forChangedValue()
+                : "Annotate the field with @JsonProperty, or exclude it with @JsonIgnore";
+    }
+
+    /** For a value that Jackson writes and reads, but changes on the way. */
+    static String forChangedValue() {
+        return "Remove the annotation or serializer that changes it, or exclude the field with @JsonIgnore";
+    }
+
+    /** For an annotation of Jackson 2. Lombok's {@code @Jacksonized} puts one on the class. */
+    static String forAnnotation(Class<?> annotation, String place, boolean isOnClass) {
+        boolean mayBeLombok = isOnClass && annotation.getSimpleName().equals("JsonDeserialize");
+        return "Dispatch uses Jackson 3, which ignores Jackson 2's @%s on %s. Use %s%s"
+                .formatted(
+                        annotation.getSimpleName(),
+                        place,
+                        Jackson2.successorOf(annotation),
+                        mayBeLombok ? ". With @Jacksonized, " + LOMBOK_CONFIG : "");
+    }
+
+    /** For a stored text that an enum does not know. */
+    static String forConstant(Class<?> type) {
+        return EnumLabels.hasLabels(type)
+                ? "If toString() was reworded, add the stored text to its constant with @JsonAlias. If the constant was removed, add the text to another one"
+                : "If the constant was renamed or removed, name it in @JsonAlias on another constant";
+    }
+
+    /** Whether the field is a {@code boolean isPaid} whose getter {@code isPaid()} writes the property {@code paid}. */
+    static boolean isRenamedByGetter(Field field) {
+        Class<?> owner = field.getDeclaringClass();
+        return field.getType() == boolean.class
+                && FLAG.matcher(field.getName()).matches()
+                && ClassUtils.hasMethod(owner, field.getName())
+                && !owner.isRecord()
+                && !KotlinDetector.isKotlinType(owner);
+    }
+
+    private boolean lacksKotlinModule(Class<?> type) {
+        return !hasKotlinModule && KotlinDetector.isKotlinType(type);
+    }
+
+    private static boolean lacksParameterNames(Constructor<?> constructor) {
+        return Stream.of(constructor.getParameters()).anyMatch(parameter -> !parameter.isNamePresent());
+    }
+}

@@ -1,0 +1,32 @@
+package dev.dispatch.engine.state;
+
+import dev.dispatch.worker.Workers;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Warns at the start about types of states and messages that will fail later. {@link StateCodec} checks each value, so it
+ * finds such a fault only in the turn that first sets the field, after the side effects of that turn.
+ *
+ * <p>The check never refuses a type, because the application may never store such a value. Thread-safe.
+ */
+public final class TypeCheck {
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final Set<String> logged = ConcurrentHashMap.newKeySet();
+
+    /** Checks the types of a kind, and all types that they contain. Logs each finding once, also if kinds share a type. */
+    public void warnAbout(JsonMapper mapper, JavaType state, @Nullable MessageCodec messages) {
+        TypeInspector inspector = new TypeInspector(mapper);
+        inspector.visit(state);
+        if (messages != null) {
+            messages.classes().forEach(message -> inspector.visit(mapper.constructType(message)));
+        }
+        inspector.findings().stream().filter(logged::add).forEach(finding -> log.warn("{}", finding));
+    }
+}

@@ -1,0 +1,198 @@
+package dev.dispatch.engine.state;
+
+import tools.jackson.databind.ser.std.ToEmptyObjectSerializer;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.dispatch.engine.state.ComparedFields.ComparedField;
+import dev.dispatch.worker.Workers;
+import java.io.Writer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.deser.AbstractDeserializer;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.bean.BuilderBasedDeserializer;
+import tools.jackson.databind.deser.jdk.EnumDeserializer;
+import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.bean.BeanSerializerBase;
+import tools.jackson.databind.ser.jdk.EnumSerializer;
+
+/**
+ * Finds what {@link TypeCheck} warns about. It follows the properties that Jackson writes, and stops where the
+ * application has its own serializer. It creates no instance of a type.
+ */
+final class TypeInspector {
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final ComparedFields fields = new ComparedFields();
+    private final Set<JavaType> visited = new HashSet<>();
+    private final Set<String> findings = new TreeSet<>();
+    private final JsonMapper mapper;
+    private final Remedies remedies;
+    private final SerializationContext writing;
+    private final DeserializationContext reading;
+
+    TypeInspector(JsonMapper application) {
+        mapper = application
+                .rebuild()
+                .addModule(new SimpleModule(TypeInspector.class.getName()).setSerializerModifier(fields))
+                .build();
+        remedies = new Remedies(mapper);
+        try (JsonGenerator generator = mapper.createGenerator(Writer.nullWriter());
+                JsonParser parser = mapper.createParser("")) {
+            writing = (SerializationContext) generator.objectWriteContext();
+            reading = (DeserializationContext) parser.objectReadContext();
+        }
+    }
+
+    /** One line for each fault in the visited types, with its remedy. */
+    Set<String> findings() {
+        return findings;
+    }
+
+    void visit(JavaType type) {
+        if (!visited.add(type)) {
+            return;
+        }
+        try {
+            if (type.isContainerType() || type.isReferenceType()) {
+                Stream.ofNullable(type.getKeyType()).forEach(this::visit);
+                visit(type.getContentType());
+            } else if (!type.isPrimitive() && !type.getRawClass().getName().startsWith("java.")) {
+                inspect(type);
+            }
+        } catch (InvalidDefinitionException e) {
+            addUnreadable((e.getType() == null ? type : e.getType()).getRawClass());
+        } catch (RuntimeException | LinkageError e) {
+            log.debug("Cannot check the type {}; its values are still checked", type, e);
+        }
+    }
+
+    private void inspect(JavaType type) {
+        Class<?> raw = type.getRawClass();
+        AnnotatedClass annotated = writing.introspectClassAnnotations(type);
+        ValueDeserializer<?> reader = reading.findNonContextualValueDeserializer(type);
+        boolean isPolymorphic = reading.findTypeDeserializer(type) != null;
+        if (reader instanceof AbstractDeserializer && !isPolymorphic) {
+            addUnreadable(raw);
+            return;
+        }
+        ValueSerializer<?> writer = writing.findValueSerializer(type);
+        boolean isBean = writer instanceof BeanSerializerBase || writer instanceof ToEmptyObjectSerializer;
+        if (isBean && reader instanceof BeanDeserializerBase beanReader) {
+            if (Jackson2.owns(raw) || !readsObjects(beanReader.getValueInstantiator())) {
+                addUnreadable(raw);
+                return;
+            }
+            inspectProperties(raw, writer, beanReader);
+        } else if (writer instanceof EnumSerializer) {
+            inspectEnum(annotated, reader instanceof EnumDeserializer);
+        }
+        inspectAnnotations(annotated, raw.getName());
+        if (isPolymorphic) {
+            writing.getConfig()
+                    .getSubtypeResolver()
+                    .collectAndResolveSubtypesByClass(writing.getConfig(), annotated)
+                    .forEach(subtype -> visit(writing.constructSpecializedType(type, subtype.getType())));
+        }
+    }
+
+    private static boolean readsObjects(ValueInstantiator creator) {
+        return creator.canCreateUsingDefault()
+                || creator.canCreateFromObjectWith()
+                || creator.canCreateUsingDelegate()
+                || creator.canCreateUsingArrayDelegate();
+    }
+
+    private void inspectProperties(Class<?> type, ValueSerializer<?> writer, BeanDeserializerBase reader) {
+        List<BeanProperty> written = new ArrayList<>();
+        List<BeanProperty> read = new ArrayList<>();
+        writer.properties().forEachRemaining(written::add);
+        reader.properties().forEachRemaining(read::add);
+
+        List<ComparedField> kept = fields.of(type);
+        if (kept != null && !reader.getValueInstantiator().canCreateUsingDelegate()) {
+            boolean hasArguments = reader instanceof BuilderBasedDeserializer
+                    || reader.getValueInstantiator().canCreateFromObjectWith();
+            new LostFields(reading.getConfig(), written, read, hasArguments)
+                    .among(kept)
+                    .forEach(field -> findings.add(
+                            "Jackson would lose the field %s of %s, so Dispatch refuses each state or message that sets it. %s"
+                                    .formatted(field.getName(), type.getName(), remedies.forField(field))));
+        }
+
+        for (BeanProperty property : written) {
+            List<AnnotatedMember> members = Stream.concat(
+                            Stream.of(property),
+                            read.stream().filter(each -> each.getName().equals(property.getName())))
+                    .flatMap(each -> Stream.ofNullable(each.getMember()))
+                    .toList();
+            members.forEach(member -> inspectAnnotations(member, type.getName() + "." + property.getName()));
+            // A getter that only computes a value is never read, so its type does not matter
+            if (members.size() > 1 && members.stream().noneMatch(TypeInspector::hasOwnFormat)) {
+                visit(property.getType());
+            }
+        }
+    }
+
+    private static boolean hasOwnFormat(AnnotatedMember member) {
+        return member.hasAnnotation(JsonSerialize.class)
+                || member.hasAnnotation(JsonDeserialize.class)
+                || member.hasAnnotation(JsonTypeInfo.class)
+                || !Jackson2.ignored(member.annotations()).isEmpty();
+    }
+
+    private void inspectEnum(AnnotatedClass type, boolean hasStandardReader) {
+        List<Enum<?>> unpinned = EnumLabels.unpinned(writing.getConfig(), type);
+        if (unpinned.isEmpty() || !writing.isEnabled(EnumFeature.WRITE_ENUMS_USING_TO_STRING)) {
+            return;
+        }
+        JsonNode stored = mapper.writer()
+                .without(SerializationFeature.WRAP_ROOT_VALUE)
+                .valueToTree(unpinned.get(0));
+        if (stored.isString()) {
+            findings.add(
+                    "The enum %s is stored by its toString(), so workers become unreadable if that text is reworded. Pin the text of each constant, as in @JsonProperty(%s) %s%s"
+                            .formatted(
+                                    type.getName(),
+                                    stored,
+                                    unpinned.get(0).name(),
+                                    hasStandardReader ? "" : ", and let your @JsonCreator accept the pinned texts"));
+        }
+    }
+
+    private void inspectAnnotations(Annotated element, String place) {
+        for (Class<?> annotation : Jackson2.ignored(element.annotations())) {
+            findings.add(Remedies.forAnnotation(annotation, place, element instanceof AnnotatedClass)
+                    + ". The values that are stored by now must stay readable");
+        }
+    }
+
+    private void addUnreadable(Class<?> type) {
+        findings.add("Jackson cannot read %s, so Dispatch refuses each state or message that has one. %s"
+                .formatted(type.getName(), remedies.forClass(type)));
+    }
+}

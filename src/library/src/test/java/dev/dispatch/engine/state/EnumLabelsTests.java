@@ -1,0 +1,144 @@
+package dev.dispatch.engine.state;
+
+import static dev.dispatch.engine.state.Codecs.codec;
+import static dev.dispatch.engine.state.Codecs.json;
+import static dev.dispatch.engine.state.Codecs.text;
+import static dev.dispatch.engine.state.Codecs.turn;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+class EnumLabelsTests {
+    private static final JsonMapper BY_NAME = JsonMapper.builder()
+            .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING, EnumFeature.READ_ENUMS_USING_TO_STRING)
+            .build();
+
+    enum Stage {
+        @JsonEnumDefaultValue
+        OPEN("Not paid yet"),
+        PAID("Thank you"),
+        @JsonProperty("On its way")
+        SENT("Reworded after it was pinned"),
+        @JsonAlias("Sent back")
+        RETURNED("Reworded too early");
+
+        private final String label;
+
+        Stage(String label) {
+            this.label = label;
+        }
+
+        @Override
+        public String toString() {
+            return label;
+        }
+    }
+
+    record Order(Stage stage, Map<Stage, List<Stage>> steps) {}
+
+    enum Confusing {
+        LEFT("RIGHT"),
+        RIGHT("Twin"),
+        UP("twin"),
+        DOWN("0"),
+        @JsonAlias("DOWN")
+        BACK("Back");
+
+        private final String label;
+
+        Confusing(String label) {
+            this.label = label;
+        }
+
+        @Override
+        public String toString() {
+            return label;
+        }
+    }
+
+    record Moves(Map<Confusing, Integer> counts) {}
+
+    enum Plain {
+        @JsonProperty("on")
+        ON
+    }
+
+    @Test
+    void nameIsReadAndTheLabelIsStillWritten() {
+        assertThat(turn(Order.class, "{'stage':'PAID','steps':{'OPEN':['SENT']}}", order -> order))
+                .isEqualTo("{'stage':'Thank you','steps':{'Not paid yet':['On its way']}}");
+    }
+
+    @Test
+    void labelIsReadAfterTheMapperHasSwitchedToNames() {
+        StateCodec<Order> codec = codec(BY_NAME, Order.class);
+        Order order = codec.read(json("{'stage':'Thank you','steps':{'Not paid yet':['PAID']}}"))
+                .state();
+
+        assertThat(text(codec.write(order))).isEqualTo("{'stage':'PAID','steps':{'OPEN':['PAID']}}");
+    }
+
+    @Test
+    void messageIsReadByItsName() {
+        assertThat(MessageCodec.of(JsonMapper.shared(), Stage.class).read("Stage", json("'PAID'")))
+                .isEqualTo(Stage.PAID);
+    }
+
+    @Test
+    void nameIsNotTakenForAnUnknownConstant() {
+        JsonMapper lenient = JsonMapper.builder()
+                .enable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
+                .build();
+        StateCodec<Order> codec = codec(lenient, Order.class);
+        var stored = codec.read(json("{'stage':'PAID','steps':{'OPEN':['LOST']}}"));
+
+        assertThat(stored.state()).isEqualTo(new Order(Stage.PAID, Map.of(Stage.OPEN, List.of(Stage.OPEN))));
+        assertThat(text(codec.write(stored.state(), stored))).contains("'stage':'Thank you'");
+    }
+
+    @Test
+    void oldLabelIsRefusedWithARemedyThatWorks() {
+        for (String stored : List.of("{'stage':'Paid in full'}", "{'steps':{'Paid in full':[]}}")) {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> codec(Order.class).read(json(stored)))
+                    .withMessageContainingAll("Paid in full", "If toString() was reworded", "@JsonAlias");
+        }
+        assertThat(codec(Stage.class).read(json("'Sent back'")).state()).isEqualTo(Stage.RETURNED);
+        assertThat(codec(Stage.class).read(json("'On its way'")).state()).isEqualTo(Stage.SENT);
+    }
+
+    @Test
+    void textOfTwoConstantsKeepsTheMeaningThatTheMapperGivesIt() {
+        assertThat(codec(Confusing.class).read(json("'RIGHT'")).state()).isEqualTo(Confusing.LEFT);
+        assertThat(codec(Confusing.class).read(json("'DOWN'")).state()).isEqualTo(Confusing.BACK);
+        assertThat(codec(BY_NAME, Confusing.class).read(json("'RIGHT'")).state())
+                .isEqualTo(Confusing.RIGHT);
+        assertThatIllegalStateException()
+                .isThrownBy(() -> codec(BY_NAME, Confusing.class).read(json("'Twin'")));
+    }
+
+    @Test
+    void labelOfDigitsDoesNotHideAnOrdinal() {
+        JsonMapper byOrdinal = BY_NAME.rebuild()
+                .enable(EnumFeature.WRITE_ENUM_KEYS_USING_INDEX, EnumFeature.READ_ENUM_KEYS_USING_INDEX)
+                .build();
+
+        assertThat(codec(byOrdinal, Moves.class).read(json("{'counts':{'0':1}}")).state())
+                .isEqualTo(new Moves(Map.of(Confusing.LEFT, 1)));
+    }
+
+    @Test
+    void enumWithoutLabelsGetsNoFurtherTexts() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> codec(Plain.class).read(json("'ON'")))
+                .withMessageContaining("If the constant was renamed or removed");
+    }
+}

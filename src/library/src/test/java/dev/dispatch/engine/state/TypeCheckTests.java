@@ -1,0 +1,278 @@
+package dev.dispatch.engine.state;
+
+import static dev.dispatch.engine.state.Codecs.copy;
+import static dev.dispatch.engine.state.Codecs.findings;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeInfo.Id;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonValue;
+import dev.dispatch.testing.LoggedWarnings;
+import dev.dispatch.worker.AutoConfigureTestWorkers;
+import dev.dispatch.worker.Receiver;
+import dev.dispatch.worker.TestWorkers;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.Workers;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/** {@link LombokStatesIT} and {@link KotlinStatesIT} have the classes that need Lombok, Jackson 2 or Kotlin. */
+@ExtendWith(OutputCaptureExtension.class)
+@SuppressWarnings("UnusedVariable") // Jackson uses the fields
+class TypeCheckTests {
+    private static final String LABEL = "TypeCheckTests$Stage is stored by its toString()";
+    private static final String FLAG = "would lose the field isPaid";
+
+    @RegisterExtension
+    final LoggedWarnings warnings = new LoggedWarnings(Workers.class);
+
+    enum Stage {
+        OPEN;
+
+        @Override
+        public String toString() {
+            return "Not \"paid\" yet";
+        }
+    }
+
+    /** What Lombok makes of a {@code @Value}. */
+    public static final class Invoice {
+        private final String id;
+        private final boolean isPaid;
+
+        public Invoice(String id, boolean isPaid) {
+            this.id = id;
+            this.isPaid = isPaid;
+        }
+
+        public String getId() {
+            return id;
+        }
+
+        public boolean isPaid() {
+            return isPaid;
+        }
+    }
+
+    record Direct(Stage stage) {}
+
+    record Keys(Map<Stage, String> notes) {}
+
+    record Deep(Optional<List<Map<String, Direct>>> all) {}
+
+    record Box<T>(T content) {}
+
+    record Boxed(Box<Box<Stage>> box) {}
+
+    @JsonTypeInfo(use = Id.SIMPLE_NAME)
+    sealed interface Step {}
+
+    record First() implements Step {}
+
+    record Second(Stage stage, List<Step> next) implements Step {}
+
+    @ParameterizedTest
+    @ValueSource(classes = {Stage.class, Direct.class, Keys.class, Deep.class, Boxed.class, Step.class})
+    void labelIsFoundAtAnyDepth(Class<?> state) {
+        assertThat(findings(state))
+                .singleElement()
+                .asString()
+                .contains(LABEL, "@JsonProperty(\"Not \\\"paid\\\" yet\") OPEN");
+    }
+
+    enum StageMixIn {
+        @JsonProperty("Not \"paid\" yet")
+        OPEN
+    }
+
+    @Test
+    void labelThatIsPinnedOrNotStoredIsNoFinding() {
+        assertThat(List.of(
+                        JsonMapper.builder().addMixIn(Stage.class, StageMixIn.class),
+                        JsonMapper.builder().disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING),
+                        JsonMapper.builder().enable(EnumFeature.WRITE_ENUMS_USING_INDEX)))
+                .allSatisfy(mapper ->
+                        assertThat(findings(mapper.build(), Direct.class)).isEmpty());
+    }
+
+    @Test
+    void flagThatWouldBeLostIsFoundBeforeItIsSet() {
+        JsonMapper snake = JsonMapper.builder()
+                .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+                .build();
+        String remedy = "Rename the field isPaid to paid";
+
+        assertThat(findings(Invoice.class)).singleElement().asString().contains(FLAG, remedy);
+        assertThat(findings(snake, Invoice.class)).isEqualTo(findings(Invoice.class));
+        assertThat(copy(new Invoice("1", false)).getId()).isEqualTo("1");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> copy(new Invoice("1", true)))
+                .withMessageEndingWith(remedy);
+    }
+
+    sealed interface Payment {}
+
+    record Cash(long cents) implements Payment {}
+
+    record Bill(String id, List<Payment> payments) {}
+
+    @Test
+    void typeThatCannotBeReadIsFoundWhileNoStateHasIt() {
+        assertThat(copy(new Bill("1", List.of())).id()).isEqualTo("1");
+        assertThat(findings(Bill.class))
+                .singleElement()
+                .asString()
+                .contains("Jackson cannot read", "Payment is abstract", "@JsonTypeInfo");
+    }
+
+    enum Code {
+        A;
+
+        @JsonValue
+        @Override
+        public String toString() {
+            return "a";
+        }
+    }
+
+    record Plain(boolean isPaid, @JsonAlias("old") int xPos, ChronoUnit unit, Code code, JsonNode tree, Object any) {}
+
+    record Excluded(@JsonIgnore Stage stage, @JsonIgnore Invoice invoice) {
+        public Payment getComputed() {
+            return new Cash(1);
+        }
+    }
+
+    record Declared(
+            @JsonDeserialize(as = Cash.class) Payment one,
+            @JsonTypeInfo(use = Id.SIMPLE_NAME) List<Payment> all) {}
+
+    record Flat(
+            @JsonUnwrapped Cash cash,
+            @JsonAnyGetter @JsonAnySetter Map<String, Object> rest) {}
+
+    record Wrapper(@JsonValue String text) {}
+
+    record Reference<T>(long id) {}
+
+    record Referring(Reference<Invoice> invoice) {}
+
+    /** What Lombok makes of a {@code @Data}, with both constructors. */
+    public static final class Mutable {
+        private boolean isPaid;
+
+        public Mutable() {}
+
+        public Mutable(boolean isPaid, int unused) {
+            this.isPaid = isPaid;
+        }
+
+        public boolean isPaid() {
+            return isPaid;
+        }
+
+        public void setPaid(boolean isPaid) {
+            this.isPaid = isPaid;
+        }
+    }
+
+    static final class Derived {
+        private final int count;
+        private final boolean isEmpty;
+
+        @JsonCreator
+        Derived(@JsonProperty("count") int count) {
+            this.count = count;
+            this.isEmpty = count == 0;
+        }
+
+        public int getCount() {
+            return count;
+        }
+
+        public boolean isEmpty() {
+            return isEmpty;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            classes = {
+                String.class,
+                byte[].class,
+                Map.class,
+                Plain.class,
+                Excluded.class,
+                Declared.class,
+                Flat.class,
+                Wrapper.class,
+                Referring.class,
+                Mutable.class,
+                Derived.class
+            })
+    void typeThatWorksIsNoFinding(Class<?> state) {
+        assertThat(findings(state)).isEmpty();
+    }
+
+    record Pay(Invoice invoice) implements WorkerMessage<Direct> {}
+
+    static class Orders implements Receiver<Direct, Pay> {
+        @Override
+        public Direct receive(Direct state, Pay message, Turn turn) {
+            return state;
+        }
+    }
+
+    static class Notes implements Worker<Keys> {
+        @Override
+        public Keys turn(Keys state, Turn turn) {
+            return state;
+        }
+    }
+
+    @AutoConfigureTestWorkers({Orders.class, Notes.class})
+    static class Application {}
+
+    @Test
+    void applicationLogsEachFindingOfItsStatesAndMessagesOnce(CapturedOutput log) {
+        new ApplicationContextRunner()
+                .withUserConfiguration(Application.class)
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(log).containsOnlyOnce(LABEL).containsOnlyOnce(FLAG);
+    }
+
+    @Test
+    void unitTestLogsTheFindingsAndGoesOn(CapturedOutput log) {
+        TestWorkers<Direct> orders = new TestWorkers<>(new Orders(), Direct.class, Instant.EPOCH);
+
+        assertThat(log).containsOnlyOnce(LABEL).containsOnlyOnce(FLAG);
+        assertThat(orders.enlist("1", new Direct(Stage.OPEN))).isTrue();
+    }
+}
