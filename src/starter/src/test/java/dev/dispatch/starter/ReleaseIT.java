@@ -42,7 +42,12 @@ class ReleaseIT {
                 trap 'gpgconf --kill gpg-agent' EXIT
                 unlocked() { gpg --batch --pinentry-mode loopback --passphrase "$RELEASE_PASSPHRASE" "$@"; }
                 unlocked --quick-generate-key "$RELEASE_CONTACT" ed25519
+                primary=$(gpg --list-keys --with-colons | awk -F : '$1 == "fpr" { print $10 }')
+                unlocked --quick-add-key "$primary" ed25519 sign
                 unlocked --armor --export-secret-keys >../key
+                unlocked --armor --export-secret-subkeys >../subkey
+                unlocked --quick-generate-key certifier ed25519 cert
+                unlocked --armor --export-secret-keys certifier >../certifier
                 echo "$RELEASE_CONTACT" >>SECURITY.md
                 git -c user.name=Owner -c user.email="$RELEASE_CONTACT" commit --no-gpg-sign -qam 'Name the contact'
                 """);
@@ -53,23 +58,25 @@ class ReleaseIT {
     }
 
     @Test
-    void everyFileHasItsSignatureAndChecksums() throws Exception {
+    void everyFileHasChecksumsAndASignatureOfThePrimaryKey() throws Exception {
         String output = shell(0, """
                 cd target/release/*
                 shasum -c *.sha256
-                gpg --verify *.jar.asc
+                gpg --status-fd 1 --verify *.jar.asc
                 jar -xf maven-central.zip
                 diff -r dev repository/dev
                 for file in $(find dev -type f ! -name '*.asc' ! -name '*.md5' ! -name '*.sha1'); do
-                  gpg --verify $file.asc
+                  gpg --status-fd 1 --verify $file.asc
                   echo "$(cat $file.md5)  $file" | md5sum -c
                   echo "$(cat $file.sha1)  $file" | shasum -c
                 done
                 """);
 
-        assertThat(output.lines().filter(line -> line.contains("Good signature")))
+        // The first field is the key that has signed, and the last one is its primary key
+        assertThat(output.lines().filter(line -> line.contains("VALIDSIG")))
                 .as("the center, the SBOM, and the POM and three jars of two artifacts")
-                .hasSize(10);
+                .hasSize(10)
+                .allMatch(line -> line.matches(".* VALIDSIG (\\w{40}) .* \\1"));
     }
 
     @ParameterizedTest
@@ -158,6 +165,8 @@ class ReleaseIT {
             RELEASE_CONTACT=me@example.org bin/release 2.0.0 | SECURITY.md does not name
             RELEASE_KEY= bin/release 2.0.0                   | RELEASE_KEY is missing
             RELEASE_KEY=$(gpg -a --export) bin/release 2.0.0 | exactly one secret key
+            RELEASE_KEY=$(<../subkey) bin/release 2.0.0      | primary key of RELEASE_KEY cannot sign
+            RELEASE_KEY=$(<../certifier) bin/release 2.0.0   | primary key of RELEASE_KEY cannot sign
             RELEASE_PASSPHRASE=wrong bin/release 2.0.0       | Bad passphrase
             """)
     void mistakeIsRefusedInOneLineBeforeTheBuild(String command, String message) throws Exception {
