@@ -5,7 +5,7 @@ ARG JAR=sources
 FROM eclipse-temurin:25-jdk AS sources
 WORKDIR /sources
 COPY .mvn .mvn
-COPY mvnw pom.xml ./
+COPY LICENSE mvnw pom.xml ./
 COPY src src
 RUN ./mvnw -B -q -ntp -pl src/center -am -Dmaven.test.skip=true package && mv target/dispatch.jar /
 
@@ -17,6 +17,8 @@ FROM ${JAR} AS jar
 FROM eclipse-temurin:25-jdk AS layers
 COPY --from=jar /dispatch.jar ./
 RUN java -Djarmode=tools -jar dispatch.jar extract --layers --destination /layers
+# The image has no program that reads a jar. A jar of bin/build lacks the second file
+RUN jar -xf dispatch.jar META-INF/LICENSE META-INF/THIRD-PARTY.txt && mv META-INF/* /layers/application/
 # The root file system can be read-only and /tmp noexec, and then SQLite's driver cannot unpack its library
 RUN driver=$(echo /layers/dependencies/lib/sqlite-jdbc-*.jar) && \
     jar -xf "$driver" "org/sqlite/native/$(java -cp "$driver" org.sqlite.util.OSInfo)" && \

@@ -58,6 +58,34 @@
             <build>
                 <plugins>
                     <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-resources-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>placeholder</id>
+                                <phase>prepare-package</phase>
+                                <goals>
+                                    <goal>copy-resources</goal>
+                                </goals>
+                                <configuration>
+                                    <outputDirectory>${project.build.directory}/placeholder</outputDirectory>
+                                    <resources>
+                                        <resource>
+                                            <directory>src/placeholder</directory>
+                                        </resource>
+                                        <resource>
+                                            <directory>${dispatch.root}</directory>
+                                            <includes>
+                                                <include>LICENSE</include>
+                                            </includes>
+                                            <targetPath>META-INF</targetPath>
+                                        </resource>
+                                    </resources>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
                         <!-- Maven Central demands both jars, although this module has no Java -->
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-jar-plugin</artifactId>
@@ -69,7 +97,7 @@
                                 </goals>
                                 <configuration>
                                     <classifier>sources</classifier>
-                                    <classesDirectory>src/placeholder</classesDirectory>
+                                    <classesDirectory>${project.build.directory}/placeholder</classesDirectory>
                                 </configuration>
                             </execution>
                             <execution>
@@ -79,7 +107,7 @@
                                 </goals>
                                 <configuration>
                                     <classifier>javadoc</classifier>
-                                    <classesDirectory>src/placeholder</classesDirectory>
+                                    <classesDirectory>${project.build.directory}/placeholder</classesDirectory>
                                 </configuration>
                             </execution>
                         </executions>

@@ -290,4 +290,44 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <!-- Lists the libraries and their licenses in META-INF/THIRD-PARTY.txt. A profile, because Maven downloads even a
+                 plugin that is skipped, and this one has 25 MB -->
+            <id>third-party</id>
+            <activation>
+                <property>
+                    <name>!third-party.skip</name>
+                </property>
+            </activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>license-maven-plugin</artifactId>
+                        <!-- The last release that runs on Maven 3.8, which mvnw accepts -->
+                        <version>2.7.1</version>
+                        <executions>
+                            <execution>
+                                <phase>prepare-package</phase>
+                                <goals>
+                                    <goal>add-third-party</goal>
+                                </goals>
+                                <configuration>
+                                    <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+                                    <excludedScopes>test,provided</excludedScopes>
+                                    <excludedArtifacts>dispatch-.*</excludedArtifacts>
+                                    <sortArtifactByName>true</sortArtifactByName>
+                                    <failOnMissing>true</failOnMissing>
+                                    <!-- Else a build could keep the list of an earlier one -->
+                                    <force>true</force>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

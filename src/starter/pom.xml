@@ -146,12 +146,14 @@
                                     <artifact>${project.groupId}:dispatch-grid</artifact>
                                     <excludes>
                                         <exclude>META-INF/MANIFEST.MF</exclude>
+                                        <exclude>META-INF/LICENSE</exclude>
                                     </excludes>
                                 </filter>
                                 <filter>
                                     <artifact>${project.groupId}:dispatch-core</artifact>
                                     <excludes>
                                         <exclude>META-INF/MANIFEST.MF</exclude>
+                                        <exclude>META-INF/LICENSE</exclude>
                                     </excludes>
                                 </filter>
                             </filters>
@@ -159,10 +161,6 @@
                                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                                     <resource>META-INF/NOTICE</resource>
-                                </transformer>
-                                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                                    <resource>META-INF/LICENSE</resource>
-                                    <file>${dispatch.root}/LICENSE</file>
                                 </transformer>
                             </transformers>
                         </configuration>
@@ -214,6 +212,33 @@
                                         <resource>
                                             <directory>${dispatch.root}/src/library/src/main/java</directory>
                                         </resource>
+                                        <resource>
+                                            <directory>${dispatch.root}</directory>
+                                            <includes>
+                                                <include>LICENSE</include>
+                                            </includes>
+                                            <targetPath>META-INF</targetPath>
+                                        </resource>
+                                    </resources>
+                                </configuration>
+                            </execution>
+                            <execution>
+                                <id>javadoc</id>
+                                <phase>prepare-package</phase>
+                                <goals>
+                                    <goal>copy-resources</goal>
+                                </goals>
+                                <configuration>
+                                    <!-- The Javadoc plugin packs this folder -->
+                                    <outputDirectory>${project.build.directory}/reports/apidocs</outputDirectory>
+                                    <resources>
+                                        <resource>
+                                            <directory>${dispatch.root}</directory>
+                                            <includes>
+                                                <include>LICENSE</include>
+                                            </includes>
+                                            <targetPath>META-INF</targetPath>
+                                        </resource>
                                     </resources>
                                 </configuration>
                             </execution>
@@ -250,8 +275,9 @@
                                         <include>dev/dispatch/registry/*.java</include>
                                     </sourceFileIncludes>
                                     <!-- Takes the engine from its jar: its sources import optional libraries -->
-                            <additionalOptions>--source-path "${project.build.directory}"</additionalOptions>
-                            <doclint>all,-missing</doclint>
+                                    <additionalOptions>--source-path "${project.build.directory}"</additionalOptions>
+                                    <doclint>all,-missing</doclint>
+                                    <bottom>Licensed under the Apache License, Version 2.0</bottom>
                                     <detectOfflineLinks>false</detectOfflineLinks>
                                 </configuration>
                             </execution>

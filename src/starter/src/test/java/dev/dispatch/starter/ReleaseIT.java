@@ -1,5 +1,6 @@
 package dev.dispatch.starter;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.testing.FreePorts;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,6 +27,7 @@ import org.springframework.web.client.RestClient;
 class ReleaseIT {
     private static final String VERSION = "1.2.3";
     private static final String STARTER = "dispatch-spring-boot-starter";
+    private static final String CENTER = "dispatch-center-" + VERSION + ".jar";
 
     /** Differs from the project's own, but lies in the folder that {@link Maven} does not share. */
     private static final String NAMESPACE = "dev.dispatch.example";
@@ -77,6 +80,55 @@ class ReleaseIT {
                 .as("the center, the SBOM, and the POM and three jars of two artifacts")
                 .hasSize(10)
                 .allMatch(line -> line.matches(".* VALIDSIG (\\w{40}) .* \\1"));
+    }
+
+    @Test
+    void everyJarHasTheLicense() throws IOException {
+        String license = Files.readString(Path.of("LICENSE"));
+
+        assertThat(read(staged(CENTER), "META-INF/LICENSE")).isEqualTo(license);
+        try (Stream<Path> files = Files.walk(staged("repository"))) {
+            assertThat(files.filter(file -> file.toString().endsWith(".jar")))
+                    .as("three jars of two artifacts")
+                    .hasSize(6)
+                    .allSatisfy(jar -> assertThat(read(jar, "META-INF/LICENSE")).isEqualTo(license));
+        }
+    }
+
+    @Test
+    void centerListsEachLibraryWithItsLicense() throws IOException {
+        String list = read(staged(CENTER), "META-INF/THIRD-PARTY.txt");
+        List<String> listed = Pattern.compile("(?m)^ +\\(.+\\) .+ \\([^: ]+:([^: ]+):(\\S+) - ")
+                .matcher(list)
+                .results()
+                .map(library -> "BOOT-INF/lib/%s-%s.jar".formatted(library.group(1), library.group(2)))
+                .toList();
+
+        // Spring Boot's plugin adds its jarmode tools, which are no dependency
+        assertThat(entries(staged(CENTER)))
+                .filteredOn(name -> name.matches("BOOT-INF/lib/(?!dispatch-|spring-boot-jarmode-).+"))
+                .isNotEmpty()
+                .isSubsetOf(listed);
+        assertThat(list).contains("(MIT) @hotwired/turbo").doesNotContain("junit", "dispatch-grid");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "META-INF/LICENSE-minimal-json.txt, EclipseSource",
+        "META-INF/LICENSE-JSON.org.txt, JSON.org",
+        "LICENSE-ClassGraph.txt, Luke Hutchison"
+    })
+    void starterHasTheNoticesOfTheCodeInHazelcast(String file, String owner) throws IOException {
+        assertThat(read(published(STARTER, ".jar"), file))
+                .containsPattern("Copyright .* " + owner)
+                .contains("Permission is hereby granted");
+    }
+
+    @Test
+    void footerOfTheJavadocNamesTheLicense() throws IOException {
+        assertThat(read(published(STARTER, "-javadoc.jar"), "dev/dispatch/worker/Worker.html"))
+                .contains("Licensed under the Apache License")
+                .doesNotContainIgnoringCase("All rights reserved");
     }
 
     @ParameterizedTest
@@ -145,7 +197,7 @@ class ReleaseIT {
 
     @Test
     void centerRunsAndReportsTheVersion() throws IOException {
-        try (Program center = start(folder, staged("dispatch-center-" + VERSION + ".jar"), "--dispatch.port=")) {
+        try (Program center = start(folder, staged(CENTER), "--dispatch.port=")) {
             center.awaitOutput(" is ready at ");
             assertThat(client().get().uri("/actuator/info").retrieve().body(String.class))
                     .contains("\"version\":\"" + VERSION + "\"");
@@ -212,6 +264,14 @@ class ReleaseIT {
     private static List<String> entries(Path jar) throws IOException {
         try (ZipFile zip = new ZipFile(jar.toFile())) {
             return zip.stream().map(ZipEntry::getName).toList();
+        }
+    }
+
+    private static String read(Path jar, String name) throws IOException {
+        try (ZipFile zip = new ZipFile(jar.toFile())) {
+            ZipEntry entry = zip.getEntry(name);
+            assertThat(entry).as("%s in %s", name, jar).isNotNull();
+            return new String(zip.getInputStream(entry).readAllBytes(), UTF_8);
         }
     }
 }

@@ -30,7 +30,8 @@ class FirstBuildIT {
     @Test
     void buildsAndTrainsOnceAndStopsTrainingWhenInterrupted() throws Exception {
         Files.createDirectory(project);
-        run(0, "sh", "-c", "cp -R --parents .mvn mvnw pom.xml bin src/*/pom.xml src/*/src \"$0\"", project.toString());
+        String copy = "cp -R --parents .mvn LICENSE mvnw pom.xml bin src/*/pom.xml src/*/src \"$0\"";
+        run(0, "sh", "-c", copy, project.toString());
 
         Path broken = Files.writeString(project.resolve("src/grid/src/main/java/Broken.java"), "class {");
         assertThat(run(1, build("-Xmx200m")))

@@ -34,7 +34,8 @@ class SourceImageIT {
                         .lines())
                 .doesNotContain("curl", "wget", "mvn");
 
-        run("cp -R --parents .dockerignore .mvn Dockerfile bin deploy mvnw pom.xml src/*/pom.xml src/*/src " + copy);
+        run("cp -R --parents .dockerignore .mvn Dockerfile LICENSE bin deploy mvnw pom.xml src/*/pom.xml src/*/src "
+                + copy);
         try (FileServer server = new FileServer(repository)) {
             redirectDownloads(copy, server.url(), maven);
             server.failNext(THROTTLE);
@@ -42,6 +43,8 @@ class SourceImageIT {
                     .contains("retrying in 1 s");
         }
 
+        assertThat(run("docker run --rm --network none --entrypoint cat " + IMAGE + " LICENSE THIRD-PARTY.txt"))
+                .contains(Files.readString(Path.of("LICENSE")).strip(), "com.hazelcast:hazelcast:");
         assertCacheHasNoMachineCode();
         assertCenterBecomesHealthy();
     }
