@@ -58,7 +58,8 @@ package dev.dispatch.worker;
  *
  * <p>Any other element loses such fields, and the instance warns once. Without an {@code id}, a replaced element looks
  * like a changed one, and inherits them. A value that moves to another field or collection loses them. An object in
- * a field or in a map keeps them, even if its {@code id} changes.
+ * a field or in a map keeps them, even if its {@code id} changes. A type with {@code @JsonFormat(shape = ARRAY)} has
+ * no field names, so it loses the values that only another version knows.
  *
  * <p>An unknown enum constant is read as the {@code @JsonEnumDefaultValue}, if the mapper or the field enables
  * {@code READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE}. A primitive reads null as 0 or false, if the mapper disables
