@@ -13,7 +13,7 @@ package dev.dispatch.worker;
  * }</pre>
  *
  * <p>The handler covers scheduled turns. A message still becomes a dead letter, and a worker that crashes instances is
- * still paused.
+ * still paused. During a deploy, an instance without the handler tries the turn once more, and then pauses the worker.
  */
 public interface GiveUpHandler<S> extends Worker<S> {
     /**

@@ -20,6 +20,9 @@ import org.springframework.util.ErrorHandler;
  * A ring buffer of events with a local cache, the same on every center. Reads fetch only new events, one read at a time. Best effort: an
  * event that is written while a center crashes can be lost or duplicated. Thread-safe.
  *
+ * <p>Events must outlive their center, and reach centers that join later, which a topic cannot do. No state depends on
+ * them.
+ *
  * @param <T> a type that Hazelcast can serialize
  */
 final class EventLog<T> {

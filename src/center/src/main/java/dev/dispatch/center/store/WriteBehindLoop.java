@@ -103,6 +103,9 @@ final class WriteBehindLoop extends StoreLoop<StoreStatus> {
     /**
      * Ends the last save. This center may have acknowledged changes of a roster whose owner has already saved for the
      * last time. If all centers are leaving, nobody else would save them.
+     *
+     * <p>Waiting for the owners instead could time out: a new owner marks a roster as saved only after its first beat,
+     * and there are no beats without a quorum.
      */
     private void saveRestOfCluster() {
         stored.saveWithoutRecording(findUnsavedInCluster());

@@ -12,6 +12,9 @@ import java.util.function.ToLongFunction;
  * The state of a hero. Rosters, the store, the sort orders, the API and the page follow from this definition. CONTRIBUTING.md says how to add a
  * number.
  *
+ * <p>Rosters keep the components as rows of one array, so no copy or merge can forget a number. The order of components
+ * and constants is part of the protocol.
+ *
  * @param health whole points, at most 100; a hero without health falls
  */
 public record Superhero(int health, Activity activity, int fightsWon, int fightsLost, int rests) {

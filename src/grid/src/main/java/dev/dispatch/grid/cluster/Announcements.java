@@ -23,6 +23,9 @@ import org.springframework.stereotype.Component;
  * Publishes application events at all instances. Best effort: an instance that is joining can miss an event.
  *
  * <p>Hazelcast's replicated map is unsuitable for this: after a split, a member can ignore as many updates as there were before.
+ *
+ * <p>A topic is unsuitable too, because it can lose its listeners after a split. State that must not be lost belongs in
+ * a map with backups.
  */
 @Component
 public record Announcements(HazelcastInstance hazelcast, ApplicationEventPublisher events)

@@ -26,6 +26,9 @@ import java.util.stream.Stream;
  *
  * <p>Hazelcast plans all migrations of a rebalancing at once. The rest of a plan runs at full speed as soon as it is
  * {@linkplain #isUrgent urgent}, or has reached its time limit.
+ *
+ * <p>Hazelcast could also migrate all rosters of a partition in one message. That needs more heap, and does not reduce
+ * lateness.
  */
 public final class MigrationPacer implements MigrationInterceptor {
     private static final Duration MIN_PAUSE = Duration.ofMillis(50);

@@ -24,6 +24,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A measurement asks all rosters. So after each one, the budget grants a small part of the free memory without measuring again. If a
  * measurement is late or fails, the last one counts, less all that was granted since.
+ *
+ * <p>A full instance would crash, and its rosters would then overflow the others. The budget keeps no reserve for the
+ * loss of an instance, because it would then refuse workers that fit. An instance that waits for memory still becomes
+ * ready, or an ordered start would never launch the next one.
  */
 public final class HeapBudget {
     /** The part of the free memory that this instance grants after a measurement; other instances do the same meanwhile. */

@@ -26,6 +26,10 @@ import org.slf4j.LoggerFactory;
  * Knows which kinds are paused. An instance tells all others of a change at once, and the last write wins. With a
  * store, each heartbeat then {@linkplain #load loads} the truth. Without one, the instances {@linkplain #keepInMemory
  * pass the pauses on} to each new member. Thread-safe.
+ *
+ * <p>Rosters know nothing of a paused kind, because the turn loop only stops asking for turns. So each worker keeps its
+ * own pause, and old backups replay nothing new. The pause is a row of {@code dispatch_cluster}, because each heartbeat
+ * reads that table, and a new script would block a rollback.
  */
 public final class KindPauses {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
  * has no reachable owner, Hazelcast's own operation takes over.
  *
  * <p>A map must keep its values as objects, and have no asynchronous backups, listeners, locks or expiry. Thread-safe.
+ *
+ * <p>It updates Hazelcast's replica versions, so Hazelcast still repairs a backup that has missed a change.
  */
 public final class Transport {
     private static final String KEY = "dispatch.transport";

@@ -16,6 +16,8 @@ import org.springframework.util.ReflectionUtils;
  * Tracks the connections of HikariCP by the events that it reports for metrics. Its public setters cannot add a
  * tracker: they work once, exclude a registry, and keep Spring Boot from binding its meters. So this class wraps the
  * tracker in a private field of the running pool. Not thread-safe.
+ *
+ * <p>Timings cannot show who holds connections. The field is wrapped only when a turn first has to wait.
  */
 final class HikariTracker implements ApplicationPool.Tracker {
     private static final Logger log = LoggerFactory.getLogger(HikariTracker.class);

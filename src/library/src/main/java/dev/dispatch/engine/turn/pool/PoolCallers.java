@@ -11,6 +11,9 @@ import java.util.function.Predicate;
  * The callers that hold a connection of one pool while they wait for workers. They are in a deadlock if they hold all
  * connections, a turn of a called kind waits for one, and no caller has come or gone for a second. One caller then gives
  * up, which frees a connection. Thread-safe.
+ *
+ * <p>Callers may hold the whole pool until then, because most receivers need no connection, and open-in-view is the
+ * default.
  */
 final class PoolCallers {
     private static final long STALL_MILLIS = 1_000;

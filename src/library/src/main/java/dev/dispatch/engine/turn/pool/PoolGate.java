@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The application's fifth has two exceptions. Turns may always hold a quarter of the pool, so that a busy
  * application cannot stop them. And slow lanes can take the reserve too, so a quick lane that holds no connection may
  * borrow one, if that leaves the application another one. Thread-safe.
+ *
+ * <p>A lone busy lane leaves the reserve idle, because lending it would let slow lanes starve quick ones. Compare
+ * {@code bin/measure pool-sweep} and {@code bin/measure pool-mix CHECKS COLD} before and after you change this rule.
  */
 public final class PoolGate {
     /** The pool reports a return before the connection is free, so the first waiting turn of each lane polls. */
