@@ -66,6 +66,9 @@ public interface Workers<S> {
      *
      * <p>The outcome is as safe as any other change when this method returns, or throws a {@link MessageFailedException}.
      *
+     * <p>The message skips the backlog of its kind, but its worker still handles an overdue turn and earlier messages
+     * first. Such messages get about half of the kind's capacity at most.
+     *
      * <p>A caller holds a connection in a read-only transaction, and with JPA's open-in-view. If such callers hold the whole
      * pool while a turn of this kind waits for a connection, one caller gets a {@link WorkersUnavailableException} after
      * a second. Its message may still be handled. For the next ten seconds, a caller that has taken the last connection
