@@ -5,6 +5,9 @@ import dev.dispatch.center.superhero.TurnRules;
 /**
  * The life of a cluster from a cold start until its last center stops. Times are in milliseconds of the cluster's clock.
  *
+ * <p>The store records the shift once, so a cold start rewrites no hero. The shift cannot include the loading time,
+ * because all centers need the same shift before they load.
+ *
  * @param number counts from 1
  * @param lastAliveAt when a center last reported that the cluster is up
  * @param shiftMillis by how much the deadlines of all living heroes moved when this run started

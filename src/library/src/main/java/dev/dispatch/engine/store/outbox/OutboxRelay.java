@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Only the save loop calls it, except for {@link #requestPass}.
+ *
+ * <p>A wake-up call does not carry the rows, because a late call could then apply a row again.
  */
 public final class OutboxRelay implements Relay {
 
