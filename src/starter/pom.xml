@@ -99,6 +99,8 @@
                                     <include>com.hazelcast:hazelcast</include>
                                 </includes>
                             </artifactSet>
+                            <!-- The classes for Jet, SQL, clients and Kubernetes stay in the jar, because a start needs them.
+                                 A relocated and a plain member refuse each other, because exceptions cannot cross between them -->
                             <relocations>
                                 <!-- Hazelcast gets the application's Jackson, which users can update. The first match wins -->
                                 <relocation>

@@ -14,6 +14,9 @@ package dev.dispatch.worker;
  *
  * <p>The handler covers scheduled turns. A message still becomes a dead letter, and a worker that crashes instances is
  * still paused. During a deploy, an instance without the handler tries the turn once more, and then pauses the worker.
+ *
+ * <p>An event can get lost in a crash, so the handler is one more attempt, with the failover and the atomic commit of a
+ * turn.
  */
 public interface GiveUpHandler<S> extends Worker<S> {
     /**

@@ -40,6 +40,9 @@ import java.lang.annotation.Target;
  *
  * <p>Dispatch finds jobs in the declared types of the beans. If the return type of a {@code @Bean} method hides a job,
  * Dispatch refuses the bean when Spring creates it. That is at the start, unless the bean is lazy or no singleton.
+ *
+ * <p>A job that has used up its {@code max-attempts} skips the run. It does not pause, because one bad night must not
+ * stop all later nights.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -61,6 +61,10 @@ package dev.dispatch.worker;
  * a field or in a map keeps them, even if its {@code id} changes. A type with {@code @JsonFormat(shape = ARRAY)} has
  * no field names, so it loses the values that only another version knows.
  *
+ * <p>In doubt, an instance drops a field, and does not fail the turn. A failure could block the worker for ever,
+ * because no later version knows a removed field. A state keeps an unknown enum constant, because an instance cannot
+ * tell a removed constant from one that a newer version has added.
+ *
  * <p>An unknown enum constant is read as the {@code @JsonEnumDefaultValue}, if the mapper or the field enables
  * {@code READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE}. A primitive reads null as 0 or false, if the mapper disables
  * {@code FAIL_ON_NULL_FOR_PRIMITIVES}. The stored value stays until the field changes, or {@link Workers#put} replaces

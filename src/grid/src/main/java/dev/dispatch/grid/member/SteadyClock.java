@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Public because Hazelcast creates it by name. It is an internal class of Hazelcast, but there is no other way to replace
  * the wall clock.
  *
- * <p>So the cluster's clock starts at the wall clock of its first member, and only a full stop resets it. If a laptop
+ * <p>The cluster's clock starts at the wall clock of its first member, and only a full stop resets it. If a laptop
  * sleeps, that clock stays behind. A center's page still shows events and the audit trail with the time of day, but the
  * API, the store, the countdowns and the page of a hero keep the cluster's time.
  */

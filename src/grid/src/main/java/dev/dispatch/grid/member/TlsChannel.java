@@ -28,6 +28,8 @@ import javax.net.ssl.SSLException;
 /**
  * TLS on one connection between members: a handler at the socket's end of each of Hazelcast's two pipelines. The pipelines run on different
  * threads, and wake each other during the handshake.
+ *
+ * <p>Hazelcast's own TLS is not open source, so this class uses the JDK's {@code SSLEngine}.
  */
 final class TlsChannel {
     private static final int HANDSHAKE_SECONDS = 10;

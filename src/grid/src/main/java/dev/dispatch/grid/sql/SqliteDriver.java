@@ -28,6 +28,7 @@ final class SqliteDriver {
         loadLibrary();
         SQLiteConfig config = new SQLiteConfig();
         config.setBusyTimeout((int) BUSY_TIMEOUT.toMillis());
+        // FULL flushes the disk at each commit. Durable calls need that, but heroes are written behind
         config.setSynchronous(isDurable ? SynchronousMode.FULL : SynchronousMode.NORMAL);
         SQLiteDataSource source = new SQLiteDataSource(config);
         source.setUrl("jdbc:sqlite:" + file);

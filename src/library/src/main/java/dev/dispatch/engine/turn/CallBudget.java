@@ -8,6 +8,8 @@ import java.util.concurrent.TimeUnit;
  * that rate. Not thread-safe.
  *
  * <p>It counts time and not attempts, because slow turns would otherwise hold quick calls back.
+ *
+ * <p>A {@code call} skips a backlog, and {@code send} does not, because only a call blocks a thread and has a timeout.
  */
 final class CallBudget {
     /** Calls can have all threads, or the whole rate, for this time. */

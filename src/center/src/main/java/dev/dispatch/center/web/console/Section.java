@@ -21,6 +21,8 @@ import org.springframework.web.util.UriUtils;
  * A part of a page that is kept up to date. One template renders it in the page and in each push. Sections with the same topic are
  * the same.
  *
+ * <p>All viewers share one rendering and one compression, so a section has no CSRF token or preferences.
+ *
  * @param id of its element; also the name of its template and the first part of its topic
  * @param query of its topic in canonical form; empty if it has none
  * @param queriesMembers whether it queries other members, which can take ten seconds. Other sections read local data or give up quickly
