@@ -1,5 +1,6 @@
 package dev.dispatch.grid.sql;
 
+import java.util.stream.Stream;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -66,7 +67,7 @@ final class Decorators {
      */
     private static @Nullable Object target(Object decorator) {
         String field = TARGETS.get(decorator.getClass().getName());
-        if (field == null || !isPassive(hooksOf(decorator))) {
+        if (field == null || !isPassive(hooksOf(decorator)) || actsBeforeQueries(read(decorator, "proxyConfig.queryListener"))) {
             return null;
         }
         Object target = read(decorator, field);
@@ -100,6 +101,20 @@ final class Decorators {
         }
         return hook == null
                 || (hook.getClass().getName().matches(PASSIVE_HOOK) && isPassive(read(hook, "eventListeners")));
+    }
+
+    /** Whether a query listener of datasource-proxy runs code of the application first, which may choose the schema. */
+    private static boolean actsBeforeQueries(@Nullable Object listener) {
+        if (listener == null) {
+            return false;
+        }
+        if (read(listener, "listeners") instanceof List<?> chain) {
+            return chain.stream().anyMatch(Decorators::actsBeforeQueries);
+        }
+        return Stream.of(listener.getClass().getMethods())
+                .filter(method -> method.getName().equals("beforeQuery"))
+                .map(method -> method.getDeclaringClass().getName())
+                .anyMatch(owner -> !owner.startsWith("net.ttddyy.dsproxy.listener.") && !owner.matches(PASSIVE_HOOK));
     }
 
     private static @Nullable Object read(Object owner, String path) {

@@ -60,7 +60,7 @@ class DecoratedPoolTests {
         return Stream.of(
                 named(
                         "datasource-proxy",
-                        pool -> ProxyDataSourceBuilder.create(pool).countQuery().build()),
+                        pool -> ProxyDataSourceBuilder.create(pool).countQuery().logQueryBySlf4j().afterQuery((execution, queries) -> {}).build()),
                 named(
                         "its JDK proxy",
                         pool -> ProxyDataSourceBuilder.create(pool)
@@ -85,6 +85,12 @@ class DecoratedPoolTests {
                         "a transformer",
                         pool -> ProxyDataSourceBuilder.create(pool)
                                 .queryTransformer(query -> query.getQuery().replace("public", "shop"))
+                                .build()),
+                named(
+                        "a listener before queries",
+                        pool -> ProxyDataSourceBuilder.create(pool)
+                                .countQuery()
+                                .beforeQuery((execution, queries) -> {})
                                 .build()),
                 named(
                         "a listener of methods",
