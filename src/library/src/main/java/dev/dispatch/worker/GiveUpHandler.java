@@ -2,7 +2,7 @@ package dev.dispatch.worker;
 
 /**
  * A worker that decides what happens when a turn has failed {@code max-attempts} times. Without this interface, Dispatch
- * pauses the worker.
+ * pauses the worker. Without that setting, a turn is retried for ever, and the handler never runs.
  *
  * <pre>{@code
  * public Mail giveUp(Mail mail, String failure, Turn turn) {

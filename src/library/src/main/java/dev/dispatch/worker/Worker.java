@@ -32,6 +32,10 @@ package dev.dispatch.worker;
  *   <li>An {@code Optional} that is null comes back empty.
  *   <li>A field of type {@code Object} can hold only the types of JSON. A {@code Long} in such a field can come back as an
  *       {@code Integer}, so cast it to {@code Number}.
+ *   <li>Jackson 3 writes an enum constant as its {@code toString()}, unless {@code @JsonProperty} pins another text. If that
+ *       method returns a label, Dispatch reads both the label and the name, except for a text that fits two constants.
+ *   <li>The annotations and the {@code JsonNode} of {@code com.fasterxml.jackson.databind} belong to Jackson 2. Use those of
+ *       {@code tools.jackson.databind}.
  *   <li>Kotlin needs {@code jackson-module-kotlin}. For {@code kotlin.time.Duration}, declare a {@code KotlinModule} bean
  *       with {@code KotlinFeature.UseJavaDurationConversion}.
  * </ul>
