@@ -5,6 +5,7 @@ import static dev.dispatch.engine.console.Http.noRoute;
 import static dev.dispatch.engine.console.Http.problem;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.springframework.web.servlet.function.RequestPredicates.GET;
+import static org.springframework.web.servlet.function.RequestPredicates.param;
 import static org.springframework.web.servlet.function.RequestPredicates.path;
 
 import dev.dispatch.engine.cluster.InstanceSurvey;
@@ -15,6 +16,7 @@ import dev.dispatch.grid.cluster.DrainRefusedException;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
+import jakarta.servlet.DispatcherType;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -56,6 +58,9 @@ public record ConsoleRoutes(
         Supplier<KindPauses> pauses) {
     public static final String TRACE_ID = "{traceId}";
 
+    /** A link that is only a query works under any name that a proxy gives to the console. */
+    private static final String SLASH_SCRIPT = "<script type=\"module\" src=\"?file=slash.js\"></script>";
+
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     public RouterFunction<ServerResponse> routes() {
@@ -71,6 +76,7 @@ public record ConsoleRoutes(
 
         String kind = api + "/{kind}";
         return RouterFunctions.route()
+                .GET(root, param("file", "slash.js"), request -> file(request, "workers/slash.js"))
                 .route(GET(root).or(GET(root + "/")).or(GET(root + "/workers/**")), this::page)
                 .GET(root + "/files/workers/icon.svg", request -> file(request, "static/logo.svg")) // a released path
                 .GET(
@@ -137,16 +143,30 @@ public record ConsoleRoutes(
     }
 
     private ServerResponse page(ServerRequest request) throws IOException {
-        // Relative links work with any context path, servlet path and proxy
         String path = request.requestPath().pathWithinApplication().value();
         String page = new ClassPathResource("dispatch/workers/index.html")
                 .getContentAsString(UTF_8)
-                .replace("{base}", "../".repeat(StringUtils.countOccurrencesOf(path, "/") - 1) + root.substring(1))
+                .replace("{base}", base(request, path))
+                .replace("{slashScript}", path.equals(root) ? SLASH_SCRIPT : "")
                 .replace("{access}", access.mayChange(request.servletRequest()) ? "full" : "read-only")
                 .replace("{csrfHeader}", csrf(request, "headerName"))
                 .replace("{csrfToken}", csrf(request, "token"))
                 .replace("{application}", HtmlUtils.htmlEscape(application));
         return answer(HttpStatus.OK, MediaType.TEXT_HTML, page.getBytes(UTF_8));
+    }
+
+    /**
+     * The relative link from a page to the console, without a slash at its end. It stays inside the console if it can,
+     * so it works with any context path and servlet path, and if a proxy publishes the console under another name.
+     */
+    private String base(ServerRequest request, String path) {
+        int depth = StringUtils.countOccurrencesOf(path, "/");
+        if (request.servletRequest().getDispatcherType() == DispatcherType.FORWARD) {
+            // The browser shows an address of the application, which may be outside of the console
+            return "../".repeat(depth - 1) + root.substring(1);
+        }
+        int depthInConsole = depth - StringUtils.countOccurrencesOf(root, "/");
+        return depthInConsole == 0 ? root.substring(root.lastIndexOf('/') + 1) : "." + "/..".repeat(depthInConsole - 1);
     }
 
     /** Reads Spring Security's CSRF token by reflection, as the application may not have that library. */

@@ -6,6 +6,10 @@ import dev.dispatch.engine.boot.UnstartedApplication;
 import dev.dispatch.grid.settings.UnknownSettings;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.Workers;
+import jakarta.servlet.DispatcherType;
+import java.net.URI;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -17,6 +21,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.http.HttpStatus;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
+import org.springframework.test.web.servlet.assertj.MvcTestResult;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -28,6 +33,7 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 @ExtendWith(OutputCaptureExtension.class)
 class ConsolePathTests {
     private static final String FILE = "/files/workers/workers.css";
+    private static final Pattern LINK = Pattern.compile("(?:href|src)=\"([^\"#]+)\"");
 
     @RegisterExtension
     final LoggedWarnings routeWarnings = new LoggedWarnings(Workers.class);
@@ -71,9 +77,9 @@ class ConsolePathTests {
 
     @ParameterizedTest
     @CsvSource({
-        "/jobs,       /jobs,                       jobs",
-        "/admin/jobs/, /admin/jobs,                 ../admin/jobs",
-        "/admin/jobs, /admin/jobs/workers/devices, ../../../admin/jobs"
+        "/jobs,        /jobs,                       jobs",
+        "/admin/jobs/, /admin/jobs,                 jobs",
+        "/admin/jobs,  /admin/jobs/workers/devices, ./.."
     })
     void consoleMovesToItsPath(String path, String page, String base, CapturedOutput output) {
         application.withPropertyValues("dispatch.web.path=" + path).run(context -> {
@@ -85,6 +91,50 @@ class ConsolePathTests {
             assertThat(mvc.get().uri("/dispatch" + FILE)).hasStatus(HttpStatus.GONE);
             assertThat(output).doesNotContain("wins over", "has no effect");
         });
+    }
+
+    /** A proxy publishes the console as {@code /jobs/}, so a link that leaves this path fails. */
+    @Test
+    void linksStayInsideTheConsole() {
+        application.run(context -> {
+            for (String page : List.of("", "workers", "workers/a", "workers/a/", "workers/a/b", "workers/a/b%2Fc")) {
+                MvcTestResult answer = MockMvcTester.from(context)
+                        .get()
+                        .uri(URI.create("/shop/dispatch/" + page))
+                        .contextPath("/shop")
+                        .exchange();
+
+                assertThat(LINK.matcher(answer.getResponse().getContentAsString())
+                                .results()
+                                .map(link -> URI.create("/jobs/" + page)
+                                        .resolve(link.group(1))
+                                        .toString()))
+                        .contains("/jobs/", "/jobs" + FILE, "/jobs/api/workers")
+                        .allMatch(link -> link.startsWith("/jobs/"));
+            }
+        });
+    }
+
+    @Test
+    void pageWithoutASlashLoadsAScriptFromItsOwnAddress() {
+        application.withPropertyValues("dispatch.web.path=/jobs").run(context -> {
+            MockMvcTester mvc = MockMvcTester.from(context);
+
+            assertThat(mvc.get().uri("/jobs")).bodyText().contains("src=\"?file=slash.js\"");
+            assertThat(mvc.get().uri("/jobs?file=slash.js")).bodyText().contains("location.replace");
+            assertThat(mvc.get().uri("/jobs/")).bodyText().doesNotContain("slash");
+        });
+    }
+
+    @Test
+    void forwardedPageLinksToThePathOfTheConsole() {
+        application.run(context -> assertThat(
+                        MockMvcTester.from(context).get().uri("/dispatch/").with(request -> {
+                            request.setDispatcherType(DispatcherType.FORWARD);
+                            return request;
+                        }))
+                .bodyText()
+                .contains("\"../dispatch" + FILE));
     }
 
     @ParameterizedTest
