@@ -1,5 +1,6 @@
 package dev.dispatch.engine.boot;
 
+import static dev.dispatch.engine.turn.LibrarySetting.WEB_AUTHORITY;
 import static dev.dispatch.engine.turn.LibrarySetting.WEB_ENABLED;
 import static dev.dispatch.engine.turn.LibrarySetting.WEB_LOCAL;
 import static dev.dispatch.engine.turn.LibrarySetting.WEB_PATH;
@@ -7,6 +8,7 @@ import static dev.dispatch.engine.turn.LibrarySetting.WEB_READ_ONLY_ROLE;
 import static dev.dispatch.engine.turn.LibrarySetting.WEB_ROLE;
 import static dev.dispatch.engine.turn.LibrarySetting.WEB_TRACE_URL;
 
+import dev.dispatch.engine.console.Authorities;
 import dev.dispatch.engine.console.ConsoleAccess;
 import dev.dispatch.engine.console.ConsoleRoutes;
 import dev.dispatch.engine.console.KindLookup;
@@ -25,6 +27,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
@@ -54,11 +57,13 @@ class WorkersWebConfiguration {
     }
 
     @Bean(ROUTES)
-    RouterFunction<?> dispatchWorkersRoutes(Environment settings, WorkerEngine engine, ApplicationRoutes own) {
+    RouterFunction<?> dispatchWorkersRoutes(
+            ApplicationContext application, WorkerEngine engine, ApplicationRoutes own) {
+        Environment settings = application.getEnvironment();
         ConsoleRoutes console = new ConsoleRoutes(
                 path(settings),
                 settings.getProperty("spring.application.name", ""),
-                access(settings),
+                access(settings, new Authorities(application)),
                 traceUrl(settings),
                 new KindLookup(
                         engine::clusterKinds,
@@ -73,7 +78,7 @@ class WorkersWebConfiguration {
         return RouterFunctions.nest(own.negate(), console.routes());
     }
 
-    private static ConsoleAccess access(Environment settings) {
+    private static ConsoleAccess access(Environment settings, Authorities authorities) {
         String role = withDefaultOfBundle(WEB_ROLE).valueIn(settings).strip();
         if (role.isEmpty()) {
             throw new InvalidSettingsException(WEB_ROLE.name(), role, "must be a role, or * for each logged-in user");
@@ -86,6 +91,10 @@ class WorkersWebConfiguration {
                     "%s=%s would let these users change workers; set it to another role"
                             .formatted(WEB_ROLE.name(), role));
         }
+        String authority = WEB_AUTHORITY.valueIn(settings).strip();
+        if (!authority.isEmpty()) {
+            checkAuthority(authority, role, readOnlyRole, authorities);
+        }
         boolean local = withDefaultOfBundle(WEB_LOCAL).valueIn(settings);
         CloudPlatform platform = CloudPlatform.getActive(settings);
         boolean forwardsHeaders = LibrarySetting.bind(settings, "server.forward-headers-strategy", String.class)
@@ -96,7 +105,26 @@ class WorkersWebConfiguration {
                     "{}=true: the console needs no login from this machine; set it to false if a proxy runs here",
                     WEB_LOCAL.name());
         }
-        return new ConsoleAccess(role, readOnlyRole, local, forwardsHeaders);
+        return new ConsoleAccess(role, authority, readOnlyRole, local, forwardsHeaders, authorities);
+    }
+
+    private static void checkAuthority(String authority, String role, String readOnlyRole, Authorities authorities) {
+        String rule = null;
+        if (!authorities.areAvailable()) {
+            rule = "needs Spring Security; without it, use " + WEB_ROLE.name();
+        } else if (authority.equals("*")) {
+            rule = "must be an authority such as SCOPE_jobs; %s=* admits each logged-in user"
+                    .formatted(WEB_ROLE.name());
+        } else if (role.equals("*")) {
+            rule = "restricts nobody, because %s=* admits each logged-in user; set that to a role such as DISPATCH"
+                    .formatted(WEB_ROLE.name());
+        } else if (authority.equals("ROLE_" + readOnlyRole)) {
+            rule = "must differ from %s=%s, whose users may only read"
+                    .formatted(WEB_READ_ONLY_ROLE.name(), readOnlyRole);
+        }
+        if (rule != null) {
+            throw new InvalidSettingsException(WEB_AUTHORITY.name(), authority, rule);
+        }
     }
 
     private static <T> LibrarySetting<T> withDefaultOfBundle(LibrarySetting<T> setting) {

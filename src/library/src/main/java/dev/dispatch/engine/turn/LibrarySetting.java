@@ -18,6 +18,7 @@ public record LibrarySetting<T>(String name, Class<T> type, T byDefault) {
     public static final LibrarySetting<Boolean> WEB_ENABLED = flag("dispatch.web.enabled", true);
     public static final LibrarySetting<String> WEB_PATH = text("dispatch.web.path", "/dispatch");
     public static final LibrarySetting<String> WEB_ROLE = text("dispatch.web.role", "DISPATCH");
+    public static final LibrarySetting<String> WEB_AUTHORITY = text("dispatch.web.authority", "");
     public static final LibrarySetting<String> WEB_READ_ONLY_ROLE = text("dispatch.web.read-only-role", "");
     public static final LibrarySetting<Boolean> WEB_LOCAL = flag("dispatch.web.local", false);
     public static final LibrarySetting<String> WEB_TRACE_URL = text("dispatch.web.trace-url", "");
@@ -29,6 +30,7 @@ public record LibrarySetting<T>(String name, Class<T> type, T byDefault) {
             WEB_ENABLED,
             WEB_PATH,
             WEB_ROLE,
+            WEB_AUTHORITY,
             WEB_READ_ONLY_ROLE,
             WEB_LOCAL,
             WEB_TRACE_URL);

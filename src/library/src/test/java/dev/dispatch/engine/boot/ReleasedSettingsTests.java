@@ -2,6 +2,7 @@ package dev.dispatch.engine.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.console.Authorities;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Recurring;
@@ -80,7 +81,11 @@ class ReleasedSettingsTests {
                 assertThat(webSetting(context, "traceUrl")).isEqualTo(expected);
             case "dispatch.web.role", "dispatch.web.local" ->
                 assertField(
-                        Objects.requireNonNull(webSetting(context, "access")),
+                        Objects.requireNonNull(ReflectionTestUtils.<Object>invokeMethod(
+                                WorkersWebConfiguration.class,
+                                "access",
+                                context.getEnvironment(),
+                                new Authorities(context))),
                         name.replace("dispatch.web.", ""),
                         expected);
             case "dispatch.recurring-kind" -> assertThat(jobs(context).name()).isEqualTo(expected);
