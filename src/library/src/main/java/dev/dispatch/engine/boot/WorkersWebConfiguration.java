@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -35,9 +36,11 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.web.accept.ApiVersionStrategy;
 import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.RouterFunctions;
+import org.springframework.web.servlet.function.support.RouterFunctionMapping;
 
 /** Adds the console and the API of workers to an application with Spring MVC, unless {@code dispatch.web.enabled} is false. */
 @AutoConfiguration(after = WorkersAutoConfiguration.class)
@@ -76,6 +79,20 @@ class WorkersWebConfiguration {
                 () -> engine.runningKinds().survey(),
                 () -> engine.runningKinds().pauses());
         return RouterFunctions.nest(own.negate(), console.routes());
+    }
+
+    /** Null without API versioning. A condition could not tell, because a {@code WebMvcConfigurer} can turn it on. */
+    @Bean
+    @Nullable
+    HandlerMapping dispatchConsoleMapping(
+            @Qualifier(ROUTES) RouterFunction<?> console,
+            @Qualifier("routerFunctionMapping") ObjectProvider<RouterFunctionMapping> mapping) {
+        RouterFunctionMapping original = mapping.getIfAvailable();
+        if (original == null) {
+            return null;
+        }
+        ApiVersionStrategy versions = original.getApiVersionStrategy();
+        return versions == null ? null : new ConsoleMapping(console, original, versions);
     }
 
     private static ConsoleAccess access(Environment settings, Authorities authorities) {
