@@ -1,11 +1,11 @@
 package dev.dispatch.grid.sql;
 
-import java.util.stream.Stream;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.PropertyAccessor;
@@ -67,7 +67,9 @@ final class Decorators {
      */
     private static @Nullable Object target(Object decorator) {
         String field = TARGETS.get(decorator.getClass().getName());
-        if (field == null || !isPassive(hooksOf(decorator)) || actsBeforeQueries(read(decorator, "proxyConfig.queryListener"))) {
+        if (field == null
+                || !isPassive(hooksOf(decorator))
+                || actsBeforeQueries(read(decorator, "proxyConfig.queryListener"))) {
             return null;
         }
         Object target = read(decorator, field);

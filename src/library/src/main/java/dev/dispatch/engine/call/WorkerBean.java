@@ -1,9 +1,7 @@
 package dev.dispatch.engine.call;
 
-import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.beans.factory.BeanFactory;
-import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.engine.turn.TestEnvironment;
+import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Receiver;
@@ -17,10 +15,12 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.ConfigurableEnvironment;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
 

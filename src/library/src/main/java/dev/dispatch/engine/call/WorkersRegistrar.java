@@ -1,14 +1,13 @@
 package dev.dispatch.engine.call;
 
-import tools.jackson.databind.JavaType;
-import dev.dispatch.engine.state.MessageCodec;
-import dev.dispatch.engine.state.TypeCheck;
 import static dev.dispatch.engine.turn.LibrarySetting.RECURRING_KIND;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
+import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.engine.state.TypeCheck;
 import dev.dispatch.engine.turn.TurnObserver;
 import dev.dispatch.engine.turn.TurnRollbackInterceptor;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -42,6 +41,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -81,7 +81,10 @@ public record WorkersRegistrar(
                     () -> beans.getBean(JobRegistry.class).toKind(kind, observer(beans, kind), InstantSource.system()));
         }
         checkKinds.accept(kinds);
-        register(registry, "dispatchGiveUpCheck", new RootBeanDefinition(GiveUpCheck.class, () -> new GiveUpCheck(beans, workers)));
+        register(
+                registry,
+                "dispatchGiveUpCheck",
+                new RootBeanDefinition(GiveUpCheck.class, () -> new GiveUpCheck(beans, workers)));
         TurnRollbackInterceptor.register(registry, methodsWithTurnByBean(jobs));
         if (!registry.containsBeanDefinition(DeclaredTypeCheck.BEAN)) { // a test slice has no auto-configuration
             register(

@@ -24,7 +24,8 @@ import java.util.function.LongSupplier;
  * @param kinds is read at each measurement
  * @param inTurns see {@link HeapUsage.Heap#inTurns}; only that of this instance is known
  */
-public record HeapSurvey(Instances instances, Map<String, ReplicatingClient> kinds, int replicas, LongSupplier inTurns) {
+public record HeapSurvey(
+        Instances instances, Map<String, ReplicatingClient> kinds, int replicas, LongSupplier inTurns) {
     public CompletableFuture<HeapUsage> measure() {
         long pending = inTurns.getAsLong(); // first, because these changes are on their way into the rosters
         Map<RosterId, RosterBytes> rosters = new ConcurrentHashMap<>();

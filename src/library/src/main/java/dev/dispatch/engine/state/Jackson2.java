@@ -21,7 +21,8 @@ final class Jackson2 {
 
     /** The annotations of Jackson 2 whose successors are not among these annotations. */
     static List<Class<?>> ignored(Stream<Annotation> annotations) {
-        List<Class<?>> all = annotations.<Class<?>>map(Annotation::annotationType).toList();
+        List<Class<?>> all =
+                annotations.<Class<?>>map(Annotation::annotationType).toList();
         List<String> names = all.stream().map(Class::getName).toList();
         return all.stream()
                 .filter(type -> owns(type) && !names.contains(successorOf(type)))

@@ -40,11 +40,13 @@ record LostFields(MapperConfig<?> config, List<BeanProperty> written, List<BeanP
     }
 
     private static List<BeanProperty> propertiesOf(Field field, List<BeanProperty> properties) {
-        Set<String> names = Set.copyOf(List.of(PropertyNames.normalize(field.getName()), PropertyNames.withoutPrefix(field.getName())));
+        Set<String> names = Set.copyOf(
+                List.of(PropertyNames.normalize(field.getName()), PropertyNames.withoutPrefix(field.getName())));
         return properties.stream()
                 .filter(property -> names.contains(PropertyNames.normalize(property.getName()))
                         || (property.getMember() != null
-                                && names.contains(PropertyNames.withoutPrefix(property.getMember().getName()))))
+                                && names.contains(PropertyNames.withoutPrefix(
+                                        property.getMember().getName()))))
                 .toList();
     }
 }

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.state;
 
-import java.util.Optional;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.core.KotlinDetector;
@@ -44,7 +44,9 @@ final class Remedies {
             return forAbstract(type);
         }
         if (KotlinDetector.isKotlinType(type)) {
-            return hasKotlinModule ? "Declare the properties of %s in its primary constructor".formatted(name) : KOTLIN_MODULE;
+            return hasKotlinModule
+                    ? "Declare the properties of %s in its primary constructor".formatted(name)
+                    : KOTLIN_MODULE;
         }
         if (ClassUtils.getStaticMethod(type, "builder") != null) {
             return "Make %s a record, or annotate it with Lombok's @Jacksonized and %s".formatted(name, LOMBOK_CONFIG);
@@ -109,7 +111,9 @@ final class Remedies {
         }
         if (isRenamedByGetter(field)) { // the getter and the JSON then stay as they are
             return "Rename the field %s to %s"
-                    .formatted(field.getName(), StringUtils.uncapitalize(field.getName().substring(2)));
+                    .formatted(
+                            field.getName(),
+                            StringUtils.uncapitalize(field.getName().substring(2)));
         }
         boolean isAnnotated = Stream.of(field.getAnnotations())
                 .anyMatch(each -> each.annotationType().getName().contains(".jackson."));

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.state;
 
-import java.lang.reflect.Field;
 import java.lang.reflect.Array;
+import java.lang.reflect.Field;
 import java.time.temporal.Temporal;
 import java.util.Calendar;
 import java.util.Collection;

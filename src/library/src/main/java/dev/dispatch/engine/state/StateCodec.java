@@ -1,6 +1,5 @@
 package dev.dispatch.engine.state;
 
-import tools.jackson.databind.exc.MismatchedInputException;
 import dev.dispatch.worker.Workers;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +19,7 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.exc.InvalidFormatException;
+import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.ValueInstantiationException;
 
 /**

@@ -1,6 +1,5 @@
 package dev.dispatch.engine.state;
 
-import tools.jackson.databind.ser.std.ToEmptyObjectSerializer;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.dispatch.engine.state.ComparedFields.ComparedField;
 import dev.dispatch.worker.Workers;
@@ -39,6 +38,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.ser.jdk.EnumSerializer;
+import tools.jackson.databind.ser.std.ToEmptyObjectSerializer;
 
 /**
  * Finds what {@link TypeCheck} warns about. It follows the properties that Jackson writes, and stops where the
@@ -170,9 +170,8 @@ final class TypeInspector {
         if (unpinned.isEmpty() || !writing.isEnabled(EnumFeature.WRITE_ENUMS_USING_TO_STRING)) {
             return;
         }
-        JsonNode stored = mapper.writer()
-                .without(SerializationFeature.WRAP_ROOT_VALUE)
-                .valueToTree(unpinned.get(0));
+        JsonNode stored =
+                mapper.writer().without(SerializationFeature.WRAP_ROOT_VALUE).valueToTree(unpinned.get(0));
         if (stored.isString()) {
             findings.add(
                     "The enum %s is stored by its toString(), so workers become unreadable if that text is reworded. Pin the text of each constant, as in @JsonProperty(%s) %s%s"

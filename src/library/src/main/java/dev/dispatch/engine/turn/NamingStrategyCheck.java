@@ -26,7 +26,8 @@ public final class NamingStrategyCheck {
     private NamingStrategyCheck() {}
 
     /** Checks a sample from the other instances, or else from the store. Must be called before this instance loads rosters. */
-    public static void run(WorkerKind<?> kind, BatchingRosters rosters, boolean hasOthers, Optional<WorkerStore> store) {
+    public static void run(
+            WorkerKind<?> kind, BatchingRosters rosters, boolean hasOthers, Optional<WorkerStore> store) {
         List<byte[]> states = hasOthers ? sample(rosters) : List.of();
         if (states.isEmpty() && store.isPresent()) {
             states = store.get().sampleStates(kind.name());

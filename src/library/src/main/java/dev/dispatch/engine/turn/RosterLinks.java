@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.cluster.BatchingRosters;
+import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.grid.roster.Roster;
 import java.util.ArrayList;
 import java.util.Comparator;

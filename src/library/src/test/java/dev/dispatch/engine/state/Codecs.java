@@ -1,8 +1,8 @@
 package dev.dispatch.engine.state;
 
-import java.util.Set;
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import tools.jackson.databind.json.JsonMapper;
 

@@ -131,7 +131,9 @@ class EnumLabelsTests {
                 .enable(EnumFeature.WRITE_ENUM_KEYS_USING_INDEX, EnumFeature.READ_ENUM_KEYS_USING_INDEX)
                 .build();
 
-        assertThat(codec(byOrdinal, Moves.class).read(json("{'counts':{'0':1}}")).state())
+        assertThat(codec(byOrdinal, Moves.class)
+                        .read(json("{'counts':{'0':1}}"))
+                        .state())
                 .isEqualTo(new Moves(Map.of(Confusing.LEFT, 1)));
     }
 

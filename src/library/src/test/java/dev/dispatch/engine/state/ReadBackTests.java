@@ -188,7 +188,9 @@ class ReadBackTests {
     void classWithoutGettersIsRefused() {
         Hidden hidden = new Hidden();
         hidden.count = 3;
-        assertRefused(hidden, "count would come back as 0 (Integer) instead of 3 (Integer). Annotate the field with @JsonProperty");
+        assertRefused(
+                hidden,
+                "count would come back as 0 (Integer) instead of 3 (Integer). Annotate the field with @JsonProperty");
     }
 
     static final class Entity {

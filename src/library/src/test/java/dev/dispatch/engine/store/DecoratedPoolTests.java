@@ -60,7 +60,11 @@ class DecoratedPoolTests {
         return Stream.of(
                 named(
                         "datasource-proxy",
-                        pool -> ProxyDataSourceBuilder.create(pool).countQuery().logQueryBySlf4j().afterQuery((execution, queries) -> {}).build()),
+                        pool -> ProxyDataSourceBuilder.create(pool)
+                                .countQuery()
+                                .logQueryBySlf4j()
+                                .afterQuery((execution, queries) -> {})
+                                .build()),
                 named(
                         "its JDK proxy",
                         pool -> ProxyDataSourceBuilder.create(pool)

@@ -13,8 +13,8 @@ import static org.mockito.Mockito.withSettings;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.cluster.FakeCluster;
 import dev.dispatch.engine.cluster.BatchingRosters;
+import dev.dispatch.engine.cluster.FakeCluster;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.Exchange;

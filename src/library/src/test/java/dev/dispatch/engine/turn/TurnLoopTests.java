@@ -20,8 +20,8 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.BatchingRosters;
+import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.Exchange;

@@ -1,8 +1,5 @@
 package dev.dispatch.engine.call.testkit;
 
-import tools.jackson.databind.JavaType;
-import dev.dispatch.engine.state.MessageCodec;
-import dev.dispatch.engine.state.TypeCheck;
 import dev.dispatch.engine.call.ReceiverTypes;
 import dev.dispatch.engine.call.ReplySource;
 import dev.dispatch.engine.call.StoredEnds;
@@ -13,7 +10,9 @@ import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
+import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.engine.state.TypeCheck;
 import dev.dispatch.engine.turn.InlineTurn;
 import dev.dispatch.engine.turn.NewsListener;
 import dev.dispatch.engine.turn.RetryBackoff;
@@ -40,6 +39,7 @@ import java.util.function.Function;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.Assert;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The single roster of a kind in a test, whose turns a {@link ManualClock} runs. */
