@@ -62,6 +62,7 @@ final class BillingCluster implements AutoCloseable {
         }
         for (Instance instance : instances) {
             instance.program().awaitOutput("Started BillingApplication");
+            instance.program().assertNoFindings();
         }
         routed = hosts();
     }

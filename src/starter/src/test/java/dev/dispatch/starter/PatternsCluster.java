@@ -60,6 +60,7 @@ final class PatternsCluster implements AutoCloseable {
         }
         for (Program instance : instances) {
             instance.awaitOutput("Started PatternsApplication");
+            instance.assertNoFindings();
         }
     }
 

@@ -187,6 +187,7 @@ class ReleasedProgramIT {
     private String run(Release release, Path starter, String database) throws IOException, InterruptedException {
         try (Program program = start(release, starter, database)) {
             program.awaitOutput(release.lastLine());
+            program.assertNoFindings();
             return stop(program);
         }
     }
