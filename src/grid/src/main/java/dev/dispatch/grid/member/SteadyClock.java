@@ -12,8 +12,7 @@ import java.util.concurrent.TimeUnit;
  * the wall clock.
  *
  * <p>The cluster's clock starts at the wall clock of its first member, and only a full stop resets it. If a laptop
- * sleeps, that clock stays behind. A center's page still shows events and the audit trail with the time of day, but the
- * API, the store, the countdowns and the page of a hero keep the cluster's time.
+ * sleeps, that clock stays behind, and so do the times in the API and in the store.
  */
 public class SteadyClock extends Clock.ClockImpl {
     private final long start = System.currentTimeMillis();

@@ -28,7 +28,7 @@ final class SqliteDriver {
         loadLibrary();
         SQLiteConfig config = new SQLiteConfig();
         config.setBusyTimeout((int) BUSY_TIMEOUT.toMillis());
-        // FULL flushes the disk at each commit. Durable calls need that, but heroes are written behind
+        // FULL flushes the disk at each commit. Durable calls need that, but write-behind does not
         config.setSynchronous(isDurable ? SynchronousMode.FULL : SynchronousMode.NORMAL);
         SQLiteDataSource source = new SQLiteDataSource(config);
         source.setUrl("jdbc:sqlite:" + file);

@@ -84,7 +84,7 @@ class WorkersWebConfiguration {
     /** Null without API versioning. A condition could not tell, because a {@code WebMvcConfigurer} can turn it on. */
     @Bean
     @Nullable
-    HandlerMapping dispatchConsoleMapping(
+    ConsoleMapping dispatchConsoleMapping(
             @Qualifier(ROUTES) RouterFunction<?> console,
             @Qualifier("routerFunctionMapping") ObjectProvider<RouterFunctionMapping> mapping) {
         RouterFunctionMapping original = mapping.getIfAvailable();
