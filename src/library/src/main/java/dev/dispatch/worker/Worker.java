@@ -34,6 +34,7 @@ package dev.dispatch.worker;
  *       {@code Integer}, so cast it to {@code Number}.
  *   <li>Jackson 3 writes an enum constant as its {@code toString()}, unless {@code @JsonProperty} pins another text. If that
  *       method returns a label, Dispatch reads both the label and the name, except for a text that fits two constants.
+ *       An enum with a {@code @JsonCreator} decides that itself.
  *   <li>The annotations and the {@code JsonNode} of {@code com.fasterxml.jackson.databind} belong to Jackson 2. Use those of
  *       {@code tools.jackson.databind}.
  *   <li>Kotlin needs {@code jackson-module-kotlin}. For {@code kotlin.time.Duration}, declare a {@code KotlinModule} bean

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.state;
 
+import dev.dispatch.worker.Workers;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -9,6 +10,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.AnnotatedClass;
@@ -18,6 +21,8 @@ import tools.jackson.databind.introspect.AnnotatedClass;
  * mappers write the name. So a store can have both.
  */
 final class EnumLabels {
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
     private EnumLabels() {}
 
     static boolean hasLabels(Class<?> type) {
@@ -79,11 +84,20 @@ final class EnumLabels {
     }
 
     private static Stream<String> nameAndLabel(Enum<?> constant) {
-        return Stream.of(constant.name(), constant.toString()).filter(Objects::nonNull);
+        return Stream.of(constant.name(), labelOf(constant));
     }
 
     private static boolean hasLabel(Enum<?> constant) {
-        return !constant.name().equals(constant.toString());
+        return !constant.name().equals(labelOf(constant));
+    }
+
+    private static String labelOf(Enum<?> constant) {
+        try {
+            return Objects.requireNonNullElse(constant.toString(), constant.name());
+        } catch (RuntimeException e) { // it may need a bean that does not exist yet, while Jackson never calls it
+            log.debug("The constant {} has no label", constant.name(), e);
+            return constant.name();
+        }
     }
 
     private static Enum<?>[] constantsOf(Class<?> type) {

@@ -1,8 +1,12 @@
 package dev.dispatch.engine.state;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import dev.dispatch.engine.state.ComparedFields.ComparedField;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import tools.jackson.databind.BeanProperty;
@@ -10,8 +14,8 @@ import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.cfg.MapperConfig;
 
 /**
- * Finds the fields of a class that Jackson reads, but writes under another name or not at all. A field that Jackson does
- * not read is no finding, because a constructor may compute it.
+ * Finds the fields of a class that Jackson reads but does not write, or writes but does not read. The latter are findings
+ * only in two common cases, because a constructor may compute such a field: a {@code boolean isPaid}, and a final collection.
  *
  * @param hasArguments whether Jackson passes values to a constructor or a builder
  */
@@ -27,8 +31,18 @@ record LostFields(MapperConfig<?> config, List<BeanProperty> written, List<BeanP
         if (anyReads(read, writers) || anyReads(readers, written)) {
             return false;
         }
-        // Jackson sets a private field if it finds its getter, but it takes isPaid() for the getter of paid
-        return !readers.isEmpty() || (Remedies.isRenamedByGetter(field) && !hasArguments);
+        if (!readers.isEmpty()) {
+            return true;
+        }
+        // Jackson sets a private field only if it is not final, and if a getter has its name
+        if (Remedies.isRenamedByGetter(field)) {
+            return !hasArguments || !Modifier.isFinal(field.getModifiers());
+        }
+        boolean isContainer =
+                Collection.class.isAssignableFrom(field.getType()) || Map.class.isAssignableFrom(field.getType());
+        return isContainer
+                && !hasArguments
+                && writers.stream().anyMatch(writer -> writer.getAnnotation(JsonAnyGetter.class) == null);
     }
 
     private boolean anyReads(List<BeanProperty> readers, List<BeanProperty> writers) {

@@ -2,9 +2,11 @@ package dev.dispatch.engine.state;
 
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -19,6 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Writes the messages of a kind as JSON, as exactly as {@link StateCodec} writes states. The name of the type travels beside the JSON. Thread-safe. */
 public final class MessageCodec {
     private final Map<Class<?>, String> names = new HashMap<>();
+    private final List<JavaType> types = new ArrayList<>();
     private final Map<String, StateCodec<Object>> codecs = new TreeMap<>();
 
     private MessageCodec(JsonMapper mapper, JavaType root) {
@@ -28,6 +31,7 @@ public final class MessageCodec {
                     ? mapper.constructType(type)
                     : mapper.getTypeFactory().constructSpecializedType(root, type);
             names.put(type, name);
+            types.add(resolved);
             codecs.put(name, new StateCodec<>(mapper, resolved, true));
         });
     }
@@ -44,6 +48,11 @@ public final class MessageCodec {
     /** The concrete classes of the messages. */
     public Set<Class<?>> classes() {
         return Set.copyOf(names.keySet());
+    }
+
+    /** The {@link #classes} with their type arguments. */
+    List<JavaType> types() {
+        return types;
     }
 
     /** Returns the name of a message's type. Throws an {@link IllegalArgumentException} if the kind does not receive that type. */

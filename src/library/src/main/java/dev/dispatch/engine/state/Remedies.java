@@ -10,6 +10,7 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.exc.InvalidDefinitionException;
 
 /**
  * Says what to change in a class that Jackson cannot keep. The warnings at the start and the refusals of values give the
@@ -27,6 +28,15 @@ final class Remedies {
     Remedies(ObjectMapper mapper) {
         hasKotlinModule = mapper.deserializationConfig().getAnnotationIntrospector().allIntrospectors().stream()
                 .anyMatch(each -> each.getClass().getName().startsWith("tools.jackson.module.kotlin."));
+    }
+
+    /** For a failure that names a type. */
+    String forDefinition(InvalidDefinitionException failure) {
+        Class<?> type = failure.getType().getRawClass();
+        return failure.getOriginalMessage().contains("Key deserializer")
+                ? "As the key of a map, %s needs a @JsonValue that returns a String, and a @JsonCreator that takes it"
+                        .formatted(type.getSimpleName())
+                : forClass(type);
     }
 
     /** For a class that Jackson cannot create. */
@@ -110,7 +120,7 @@ final class Remedies {
             return KOTLIN_MODULE;
         }
         if (isRenamedByGetter(field)) { // the getter and the JSON then stay as they are
-            return "Rename the field %s to %s"
+            return "Rename the field %s to %s, also in the constructor"
                     .formatted(
                             field.getName(),
                             StringUtils.uncapitalize(field.getName().substring(2)));
@@ -130,7 +140,7 @@ final class Remedies {
     /** For an annotation of Jackson 2. Lombok's {@code @Jacksonized} puts one on the class. */
     static String forAnnotation(Class<?> annotation, String place, boolean isOnClass) {
         boolean mayBeLombok = isOnClass && annotation.getSimpleName().equals("JsonDeserialize");
-        return "Dispatch uses Jackson 3, which ignores Jackson 2's @%s on %s. Use %s%s"
+        return "Dispatch uses Jackson 3, which ignores Jackson 2's @%s on %s. Add %s%s"
                 .formatted(
                         annotation.getSimpleName(),
                         place,
@@ -141,7 +151,7 @@ final class Remedies {
     /** For a stored text that an enum does not know. */
     static String forConstant(Class<?> type) {
         return EnumLabels.hasLabels(type)
-                ? "If toString() was reworded, add the stored text to its constant with @JsonAlias. If the constant was removed, add the text to another one"
+                ? "If toString() was reworded, add the stored text to its constant with @JsonAlias. If the constant was removed, add its text to another constant"
                 : "If the constant was renamed or removed, name it in @JsonAlias on another constant";
     }
 

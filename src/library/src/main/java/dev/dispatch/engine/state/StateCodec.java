@@ -283,15 +283,18 @@ public final class StateCodec<S> {
 
     private String reasonAndRemedy(RuntimeException failure) {
         if (failure instanceof InvalidDefinitionException e && e.getType() != null) {
-            String remedy = remedies.forClass(e.getType().getRawClass());
+            String remedy = remedies.forDefinition(e);
             return e.getType().isAbstract() ? path(e) + remedy : reason(e) + ". " + remedy;
         }
         return reason(failure) + ". " + remedies.forMismatch(targetOf(failure));
     }
 
     private static String remedyForConstant(RuntimeException failure) {
-        boolean isUnknown = failure instanceof InvalidFormatException || failure instanceof ValueInstantiationException;
-        return isUnknown && targetOf(failure).isEnum() ? ". " + Remedies.forConstant(targetOf(failure)) : "";
+        Class<?> target = targetOf(failure);
+        if (target.isEnum() && failure instanceof ValueInstantiationException) {
+            return ". Let the @JsonCreator of %s accept the stored text".formatted(target.getSimpleName());
+        }
+        return target.isEnum() && failure instanceof InvalidFormatException ? ". " + Remedies.forConstant(target) : "";
     }
 
     /** The class that Jackson has failed to read, or {@code Object} if the failure does not say. */

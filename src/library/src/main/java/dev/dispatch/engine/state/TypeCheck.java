@@ -25,7 +25,7 @@ public final class TypeCheck {
         TypeInspector inspector = new TypeInspector(mapper);
         inspector.visit(state);
         if (messages != null) {
-            messages.classes().forEach(message -> inspector.visit(mapper.constructType(message)));
+            messages.types().forEach(inspector::visit);
         }
         inspector.findings().stream().filter(logged::add).forEach(finding -> log.warn("{}", finding));
     }

@@ -1,12 +1,15 @@
 package dev.dispatch.engine.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.dispatch.engine.state.ComparedFields.ComparedField;
 import dev.dispatch.worker.Workers;
 import java.io.Writer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -45,10 +48,13 @@ import tools.jackson.databind.ser.std.ToEmptyObjectSerializer;
  * application has its own serializer. It creates no instance of a type.
  */
 final class TypeInspector {
+    /** A generic class can contain ever new variants of itself, such as an {@code Expr<T>} with an {@code Expr<List<T>>}. */
+    private static final int MAX_VARIANTS = 100;
+
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final ComparedFields fields = new ComparedFields();
-    private final Set<JavaType> visited = new HashSet<>();
+    private final Map<Class<?>, Set<JavaType>> visited = new HashMap<>();
     private final Set<String> findings = new TreeSet<>();
     private final JsonMapper mapper;
     private final Remedies remedies;
@@ -73,19 +79,21 @@ final class TypeInspector {
         return findings;
     }
 
+    /** Never throws. */
     void visit(JavaType type) {
-        if (!visited.add(type)) {
+        Set<JavaType> variants = visited.computeIfAbsent(type.getRawClass(), any -> new HashSet<>());
+        if (variants.size() >= MAX_VARIANTS || !variants.add(type)) {
             return;
         }
         try {
             if (type.isContainerType() || type.isReferenceType()) {
-                Stream.ofNullable(type.getKeyType()).forEach(this::visit);
+                Stream.ofNullable(type.getKeyType())
+                        .filter(JavaType::isEnumType)
+                        .forEach(this::visit);
                 visit(type.getContentType());
             } else if (!type.isPrimitive() && !type.getRawClass().getName().startsWith("java.")) {
                 inspect(type);
             }
-        } catch (InvalidDefinitionException e) {
-            addUnreadable((e.getType() == null ? type : e.getType()).getRawClass());
         } catch (RuntimeException | LinkageError e) {
             log.debug("Cannot check the type {}; its values are still checked", type, e);
         }
@@ -94,17 +102,26 @@ final class TypeInspector {
     private void inspect(JavaType type) {
         Class<?> raw = type.getRawClass();
         AnnotatedClass annotated = writing.introspectClassAnnotations(type);
-        ValueDeserializer<?> reader = reading.findNonContextualValueDeserializer(type);
+        ValueDeserializer<?> reader;
+        try {
+            reader = reading.findNonContextualValueDeserializer(type);
+        } catch (InvalidDefinitionException e) {
+            if (e.getType() == null) {
+                throw e;
+            }
+            addUnreadable(e.getType().getRawClass(), remedies.forDefinition(e));
+            return;
+        }
         boolean isPolymorphic = reading.findTypeDeserializer(type) != null;
         if (reader instanceof AbstractDeserializer && !isPolymorphic) {
-            addUnreadable(raw);
+            addUnreadable(raw, remedies.forClass(raw));
             return;
         }
         ValueSerializer<?> writer = writing.findValueSerializer(type);
         boolean isBean = writer instanceof BeanSerializerBase || writer instanceof ToEmptyObjectSerializer;
         if (isBean && reader instanceof BeanDeserializerBase beanReader) {
             if (Jackson2.owns(raw) || !readsObjects(beanReader.getValueInstantiator())) {
-                addUnreadable(raw);
+                addUnreadable(raw, remedies.forClass(raw));
                 return;
             }
             inspectProperties(raw, writer, beanReader);
@@ -152,7 +169,9 @@ final class TypeInspector {
                     .toList();
             members.forEach(member -> inspectAnnotations(member, type.getName() + "." + property.getName()));
             // A getter that only computes a value is never read, so its type does not matter
-            if (members.size() > 1 && members.stream().noneMatch(TypeInspector::hasOwnFormat)) {
+            boolean isRead =
+                    members.size() > 1 || members.stream().anyMatch(each -> each.hasAnnotation(JsonUnwrapped.class));
+            if (isRead && members.stream().noneMatch(TypeInspector::hasOwnFormat)) {
                 visit(property.getType());
             }
         }
@@ -174,7 +193,7 @@ final class TypeInspector {
                 mapper.writer().without(SerializationFeature.WRAP_ROOT_VALUE).valueToTree(unpinned.get(0));
         if (stored.isString()) {
             findings.add(
-                    "The enum %s is stored by its toString(), so workers become unreadable if that text is reworded. Pin the text of each constant, as in @JsonProperty(%s) %s%s"
+                    "The enum %s is stored by its toString(), so workers become unreadable if that text is reworded. Pin the text of each constant, as in @JsonProperty(%s) %s%s. For an enum of a library, use a mix-in"
                             .formatted(
                                     type.getName(),
                                     stored,
@@ -186,12 +205,12 @@ final class TypeInspector {
     private void inspectAnnotations(Annotated element, String place) {
         for (Class<?> annotation : Jackson2.ignored(element.annotations())) {
             findings.add(Remedies.forAnnotation(annotation, place, element instanceof AnnotatedClass)
-                    + ". The values that are stored by now must stay readable");
+                    + ". That can change the JSON, so check that the new code still reads the stored values");
         }
     }
 
-    private void addUnreadable(Class<?> type) {
+    private void addUnreadable(Class<?> type, String remedy) {
         findings.add("Jackson cannot read %s, so Dispatch refuses each state or message that has one. %s"
-                .formatted(type.getName(), remedies.forClass(type)));
+                .formatted(type.getName(), remedy));
     }
 }

@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -134,11 +133,15 @@ class DeclaredDefaultsTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{'plan':'GOLD'}", "{'room':'SUITE'}", "{'map':{'GOLD':null}}"})
-    void waitingMessageNamesTheRemedy(String stored) {
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {'plan':'GOLD'}       | @JsonAlias
+            {'room':'SUITE'}      | Let the @JsonCreator of Room accept
+            {'map':{'GOLD':null}} | @JsonAlias
+            """)
+    void waitingMessageNamesTheRemedy(String stored, String remedy) {
         assertThatIllegalStateException()
                 .isThrownBy(() -> MESSAGES.read("Values", json(stored)))
-                .withMessageContaining("@JsonAlias");
+                .withMessageContaining(remedy);
     }
 
     @Test

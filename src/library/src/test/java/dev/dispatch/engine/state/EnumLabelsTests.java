@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.cfg.EnumFeature;
@@ -135,6 +137,31 @@ class EnumLabelsTests {
                         .read(json("{'counts':{'0':1}}"))
                         .state())
                 .isEqualTo(new Moves(Map.of(Confusing.LEFT, 1)));
+    }
+
+    enum Translated {
+        @JsonProperty("open")
+        OPEN;
+
+        @Override
+        public String toString() {
+            throw new IllegalStateException("The translations are not loaded yet");
+        }
+
+        @JsonCreator
+        static Translated of(String text) {
+            return valueOf(text.toUpperCase(Locale.ROOT));
+        }
+    }
+
+    @Test
+    void enumWithItsOwnCreatorNeedsNoLabel() {
+        StateCodec<Translated> codec = codec(Translated.class);
+
+        assertThat(text(codec.write(Translated.OPEN))).isEqualTo("'open'");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> codec.read(json("'closed'")))
+                .withMessageEndingWith("Let the @JsonCreator of Translated accept the stored text");
     }
 
     @Test

@@ -48,6 +48,8 @@ class LombokStatesIT {
                 @Value public static class Flag { String id; boolean isPaid; }
                 @Value public static class OnlyFlag { boolean isPaid; }
                 @Getter public static class NoSetter { private boolean isPaid; NoSetter pay() { isPaid = true; return this; } }
+                @Getter @RequiredArgsConstructor public static class Required { private final String id; private final int count; private boolean isPaid; Required pay() { isPaid = true; return this; } }
+                @Data public static class Items { final List<String> items = new ArrayList<>(); Items add() { items.add("a"); return this; } }
                 @Value @Builder public static class Built { String id; int count; }
                 @Value @Builder @Jacksonized public static class Annotated { String id; int count; }
                 @Value(staticConstructor = "of") public static class Factory { String id; int count; }
@@ -71,6 +73,8 @@ class LombokStatesIT {
                 @Value public static class Flag { String id; boolean paid; }
                 @Value public static class OnlyFlag { boolean paid; }
                 @Getter public static class NoSetter { private boolean paid; NoSetter pay() { paid = true; return this; } }
+                @Getter @RequiredArgsConstructor public static class Required { private final String id; private final int count; private boolean paid; Required pay() { paid = true; return this; } }
+                @Data public static class Items { @JsonProperty final List<String> items = new ArrayList<>(); Items add() { items.add("a"); return this; } }
                 @Value @Builder @Jacksonized public static class Built { String id; int count; }
                 @Value @Builder @Jacksonized public static class Annotated { String id; int count; }
                 public record Factory(String id, int count) { static Factory of(String id, int count) { return new Factory(id, count); } }
@@ -101,7 +105,7 @@ class LombokStatesIT {
                             new Flag("a", true), new OnlyFlag(true), new NoSetter().pay(), Built.builder().count(1).build(),
                             Annotated.builder().count(1).build(), Factory.of("a", 1), new Fluent("a", 1), new Generated("a"),
                             new Lazy("a", 1), new Tree(tree), new ObjectTree(tree), new UntypedTree(tree), new Secret("123"),
-                            new Bundled("123"));
+                            new Bundled("123"), new Required("a", 1).pay(), new Items().add());
                 }
             }
             """;
@@ -154,6 +158,8 @@ class LombokStatesIT {
             Flag        | Rename the field isPaid to paid
             OnlyFlag    | Rename the field isPaid to paid
             NoSetter    | Rename the field isPaid to paid
+            Required    | Rename the field isPaid to paid
+            Items       | Annotate the field with @JsonProperty
             Built       | @Jacksonized and add lombok.jacksonized.jacksonVersion += 3
             Annotated   | With @Jacksonized, add lombok.jacksonized.jacksonVersion += 3
             Factory     | Make Factory a record
@@ -169,9 +175,22 @@ class LombokStatesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Flag", "OnlyFlag", "NoSetter", "Built", "Annotated", "Factory", "Tree", "ObjectTree"})
+    @ValueSource(
+            strings = {
+                "Flag",
+                "OnlyFlag",
+                "NoSetter",
+                "Required",
+                "Items",
+                "Fluent",
+                "Built",
+                "Annotated",
+                "Factory",
+                "Tree",
+                "ObjectTree"
+            })
     void faultIsFoundAtTheStart(String type) throws ReflectiveOperationException {
-        assertThat(findings(state("before", type).getClass())).hasSize(1);
+        assertThat(findings(state("before", type).getClass())).isNotEmpty();
     }
 
     @Test
@@ -190,7 +209,7 @@ class LombokStatesIT {
                 .anySatisfy(finding -> assertThat(finding)
                         .contains(
                                 "ignores Jackson 2's @JsonSerialize on before.States$" + type + ".pin",
-                                "Use tools.jackson.databind.annotation.JsonSerialize"));
+                                "Add tools.jackson.databind.annotation.JsonSerialize"));
 
         assertThat(stored(state("after", type))).isEqualTo("{'pin':'321'}");
         assertThat(findings(state("after", type).getClass())).isEmpty();

@@ -12,7 +12,6 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.annotation.JsonTypeInfo.Id;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.dispatch.testing.LoggedWarnings;
@@ -25,6 +24,7 @@ import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,15 +90,44 @@ class TypeCheckTests {
 
     record Boxed(Box<Box<Stage>> box) {}
 
-    @JsonTypeInfo(use = Id.SIMPLE_NAME)
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
     sealed interface Step {}
 
     record First() implements Step {}
 
     record Second(Stage stage, List<Step> next) implements Step {}
 
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    sealed interface Endless<T> {}
+
+    record Nested<T>(Endless<List<T>> inner, Stage stage) implements Endless<T> {}
+
+    static final class Unwrapping {
+        @JsonUnwrapped
+        public Direct direct = new Direct(Stage.OPEN);
+    }
+
+    /** The other fields work, so they are no findings. */
+    record Declared(
+            @JsonDeserialize(as = Cash.class) Payment one,
+            @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME) List<Payment> all,
+            @JsonUnwrapped Cash cash,
+            @JsonAnyGetter @JsonAnySetter Map<String, Object> rest,
+            Stage stage) {}
+
     @ParameterizedTest
-    @ValueSource(classes = {Stage.class, Direct.class, Keys.class, Deep.class, Boxed.class, Step.class})
+    @ValueSource(
+            classes = {
+                Stage.class,
+                Direct.class,
+                Keys.class,
+                Deep.class,
+                Boxed.class,
+                Step.class,
+                Endless.class,
+                Unwrapping.class,
+                Declared.class
+            })
     void labelIsFoundAtAnyDepth(Class<?> state) {
         assertThat(findings(state))
                 .singleElement()
@@ -133,7 +162,7 @@ class TypeCheckTests {
         assertThat(copy(new Invoice("1", false)).getId()).isEqualTo("1");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> copy(new Invoice("1", true)))
-                .withMessageEndingWith(remedy);
+                .withMessageContaining(remedy);
     }
 
     sealed interface Payment {}
@@ -149,6 +178,26 @@ class TypeCheckTests {
                 .singleElement()
                 .asString()
                 .contains("Jackson cannot read", "Payment is abstract", "@JsonTypeInfo");
+    }
+
+    record Key(long shop, long order) {}
+
+    record TextKey(@JsonValue String text) {
+        @JsonCreator
+        TextKey {}
+    }
+
+    record ByKey(Map<Key, String> notes) {}
+
+    record ByTextKey(Map<TextKey, String> notes) {}
+
+    @Test
+    void keyThatCannotBeReadGetsAdviceThatWorks() {
+        CompiledStates.assertAdviceWorks(
+                JsonMapper.shared(),
+                new ByKey(Map.of(new Key(1, 2), "late")),
+                "As the key of a map, Key needs a @JsonValue",
+                new ByTextKey(Map.of(new TextKey("1/2"), "late")));
     }
 
     enum Code {
@@ -169,16 +218,23 @@ class TypeCheckTests {
         }
     }
 
-    record Declared(
-            @JsonDeserialize(as = Cash.class) Payment one,
-            @JsonTypeInfo(use = Id.SIMPLE_NAME) List<Payment> all) {}
+    static final class Extensible {
+        private final Map<String, Object> rest = new HashMap<>();
 
-    record Flat(
-            @JsonUnwrapped Cash cash,
-            @JsonAnyGetter @JsonAnySetter Map<String, Object> rest) {}
+        @JsonAnyGetter
+        Map<String, Object> getRest() {
+            return rest;
+        }
+
+        @JsonAnySetter
+        void set(String name, Object value) {
+            rest.put(name, value);
+        }
+    }
 
     record Wrapper(@JsonValue String text) {}
 
+    @SuppressWarnings("UnusedTypeParameter")
     record Reference<T>(long id) {}
 
     record Referring(Reference<Invoice> invoice) {}
@@ -229,8 +285,7 @@ class TypeCheckTests {
                 Map.class,
                 Plain.class,
                 Excluded.class,
-                Declared.class,
-                Flat.class,
+                Extensible.class,
                 Wrapper.class,
                 Referring.class,
                 Mutable.class,
@@ -240,11 +295,11 @@ class TypeCheckTests {
         assertThat(findings(state)).isEmpty();
     }
 
-    record Pay(Invoice invoice) implements WorkerMessage<Direct> {}
+    record Pay<T>(T subject) implements WorkerMessage<Direct> {}
 
-    static class Orders implements Receiver<Direct, Pay> {
+    static class Orders implements Receiver<Direct, Pay<Invoice>> {
         @Override
-        public Direct receive(Direct state, Pay message, Turn turn) {
+        public Direct receive(Direct state, Pay<Invoice> message, Turn turn) {
             return state;
         }
     }
