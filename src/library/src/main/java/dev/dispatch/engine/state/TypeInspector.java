@@ -82,7 +82,8 @@ final class TypeInspector {
     /** Never throws. */
     void visit(JavaType type) {
         Set<JavaType> variants = visited.computeIfAbsent(type.getRawClass(), any -> new HashSet<>());
-        if (variants.size() >= MAX_VARIANTS || !variants.add(type)) {
+        boolean isOfJdk = type.isPrimitive() || type.getRawClass().getName().startsWith("java.");
+        if ((!isOfJdk && variants.size() >= MAX_VARIANTS) || !variants.add(type)) {
             return;
         }
         try {
@@ -91,7 +92,7 @@ final class TypeInspector {
                         .filter(JavaType::isEnumType)
                         .forEach(this::visit);
                 visit(type.getContentType());
-            } else if (!type.isPrimitive() && !type.getRawClass().getName().startsWith("java.")) {
+            } else if (!isOfJdk) {
                 inspect(type);
             }
         } catch (RuntimeException | LinkageError e) {
