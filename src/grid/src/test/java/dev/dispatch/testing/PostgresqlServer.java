@@ -151,8 +151,21 @@ public final class PostgresqlServer implements DatabaseServer {
     }
 
     private static final class Shared {
+        /**
+         * {@link #PASSWORD}, hashed once instead of 4,096 times. Many tests log in for each statement, and would spend most of their time on
+         * hashing. PostgreSQL has the setting {@code scram_iterations} for this only from version 16.
+         */
+        private static final String QUICK_SECRET =
+                "SCRAM-SHA-256$1:c2FsdA==$lZU05lXPhDPuT5ol93bHrgyEAVEDFH3Wtdn9MH8E1dw=:2f49cWsiNk9DEeogN8XfxwNNZVXDWKRO22cNpjFcGTw=";
+
         static final PostgresqlServer SERVER =
-                ThrowingSupplier.of(PostgresqlServer::new).get();
+                ThrowingSupplier.of(Shared::create).get();
+
+        private static PostgresqlServer create() throws IOException {
+            PostgresqlServer server = new PostgresqlServer();
+            server.query("ALTER USER %s PASSWORD '%s'".formatted(USER, QUICK_SECRET));
+            return server;
+        }
     }
 
     /** Creates an empty database and returns its URL. */
