@@ -33,10 +33,14 @@ final class Remedies {
     /** For a failure that names a type. */
     String forDefinition(InvalidDefinitionException failure) {
         Class<?> type = failure.getType().getRawClass();
-        return failure.getOriginalMessage().contains("Key deserializer")
-                ? "As the key of a map, %s needs a @JsonValue that returns a String, and a @JsonCreator that takes it"
-                        .formatted(type.getSimpleName())
-                : forClass(type);
+        return failure.getOriginalMessage().contains("Key deserializer") ? forKey(type) : forClass(type);
+    }
+
+    private static String forKey(Class<?> type) {
+        return type.getName().startsWith("java.")
+                ? "%s cannot be the key of a map. Use a String instead".formatted(type.getSimpleName())
+                : "As the key of a map, %s needs a @JsonValue that returns a String, and a @JsonCreator that takes it"
+                        .formatted(type.getSimpleName());
     }
 
     /** For a class that Jackson cannot create. */

@@ -95,7 +95,7 @@ final class TypeInspector {
             } else if (!isOfJdk) {
                 inspect(type);
             }
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | LinkageError | StackOverflowError e) { // Jackson has no limit for variants
             log.debug("Cannot check the type {}; its values are still checked", type, e);
         }
     }
@@ -170,12 +170,19 @@ final class TypeInspector {
                     .toList();
             members.forEach(member -> inspectAnnotations(member, type.getName() + "." + property.getName()));
             // A getter that only computes a value is never read, so its type does not matter
-            boolean isRead =
-                    members.size() > 1 || members.stream().anyMatch(each -> each.hasAnnotation(JsonUnwrapped.class));
+            boolean isRead = members.size() > 1
+                    || (members.stream().anyMatch(each -> each.hasAnnotation(JsonUnwrapped.class))
+                            && canSet(reader.getValueType(), property.getName()));
             if (isRead && members.stream().noneMatch(TypeInspector::hasOwnFormat)) {
                 visit(property.getType());
             }
         }
+    }
+
+    /** Also knows an unwrapped property, which a deserializer does not list. */
+    private boolean canSet(JavaType type, String property) {
+        return reading.introspectBeanDescription(type).findProperties().stream()
+                .anyMatch(each -> each.getName().equals(property) && each.couldDeserialize());
     }
 
     private static boolean hasOwnFormat(AnnotatedMember member) {

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -102,6 +103,16 @@ class TypeCheckTests {
 
     record Nested<T>(Endless<List<T>> inner, Stage stage) implements Endless<T> {}
 
+    /** Jackson itself cannot build a deserializer for it. */
+    record Expression<T>(Expression<List<T>> inner) {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    sealed interface Formula {}
+
+    record NeverStored(Expression<String> expression) implements Formula {}
+
+    record Constant(Stage stage) implements Formula {}
+
     static final class Unwrapping {
         @JsonUnwrapped
         public Direct direct = new Direct(Stage.OPEN);
@@ -125,6 +136,7 @@ class TypeCheckTests {
                 Boxed.class,
                 Step.class,
                 Endless.class,
+                Formula.class,
                 Unwrapping.class,
                 Declared.class
             })
@@ -187,6 +199,8 @@ class TypeCheckTests {
         TextKey {}
     }
 
+    record ByText(Map<String, String> notes) {}
+
     record ByKey(Map<Key, String> notes) {}
 
     record ByTextKey(Map<TextKey, String> notes) {}
@@ -198,6 +212,17 @@ class TypeCheckTests {
                 new ByKey(Map.of(new Key(1, 2), "late")),
                 "As the key of a map, Key needs a @JsonValue",
                 new ByTextKey(Map.of(new TextKey("1/2"), "late")));
+    }
+
+    record ByList(Map<List<String>, String> notes) {}
+
+    @Test
+    void keyOfTheJdkGetsAdviceThatWorks() {
+        CompiledStates.assertAdviceWorks(
+                JsonMapper.shared(),
+                new ByList(Map.of(List.of("1", "2"), "late")),
+                "List cannot be the key of a map. Use a String",
+                new ByText(Map.of("1/2", "late")));
     }
 
     enum Code {
@@ -214,6 +239,11 @@ class TypeCheckTests {
 
     record Excluded(@JsonIgnore Stage stage, @JsonIgnore Invoice invoice) {
         public Payment getComputed() {
+            return new Cash(1);
+        }
+
+        @JsonUnwrapped
+        public Payment getSummary() {
             return new Cash(1);
         }
     }
@@ -321,6 +351,58 @@ class TypeCheckTests {
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(log).containsOnlyOnce(LABEL).containsOnlyOnce(FLAG);
+    }
+
+    /** Like a static holder of the application context. */
+    record Texts(Workers<Ticket> createdFirst) implements InitializingBean {
+        static volatile Optional<String> open = Optional.empty();
+
+        @Override
+        public void afterPropertiesSet() {
+            open = Optional.of("Offen");
+        }
+    }
+
+    enum Translated {
+        OPEN(Texts.open.orElseThrow());
+
+        private final String label;
+
+        Translated(String label) {
+            this.label = label;
+        }
+
+        @Override
+        public String toString() {
+            return label;
+        }
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    sealed interface Ticket {}
+
+    record Assigned(Translated status) implements Ticket {}
+
+    static class Tickets implements Worker<Ticket> {
+        @Override
+        public Ticket turn(Ticket state, Turn turn) {
+            return state;
+        }
+    }
+
+    @AutoConfigureTestWorkers(Tickets.class)
+    static class TicketApplication {}
+
+    /** A class whose initializer has failed once stays unusable. */
+    @Test
+    void enumThatNeedsABeanIsNotInitializedBeforeThatBean(CapturedOutput log) {
+        new ApplicationContextRunner()
+                .withUserConfiguration(TicketApplication.class)
+                .withBean(Texts.class)
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(Translated.OPEN).hasToString("Offen");
+        assertThat(log).contains("Translated is stored by its toString()");
     }
 
     @Test
