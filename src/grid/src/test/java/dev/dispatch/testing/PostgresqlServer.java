@@ -152,8 +152,8 @@ public final class PostgresqlServer implements DatabaseServer {
 
     private static final class Shared {
         /**
-         * {@link #PASSWORD}, hashed once instead of 4,096 times. Many tests log in for each statement, and would spend most of their time on
-         * hashing. PostgreSQL has the setting {@code scram_iterations} for this only from version 16.
+         * The secret of {@link #PASSWORD}, with one iteration instead of 4,096, because many tests log in for each
+         * statement. PostgreSQL has the setting {@code scram_iterations} for this only from version 16.
          */
         private static final String QUICK_SECRET =
                 "SCRAM-SHA-256$1:c2FsdA==$lZU05lXPhDPuT5ol93bHrgyEAVEDFH3Wtdn9MH8E1dw=:2f49cWsiNk9DEeogN8XfxwNNZVXDWKRO22cNpjFcGTw=";

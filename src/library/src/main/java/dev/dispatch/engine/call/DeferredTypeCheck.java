@@ -10,8 +10,8 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Runs the {@link TypeCheck} of all kinds when the application has created its beans. The check initializes enums, whose
- * constructors may need such a bean. A class whose initializer has failed once stays unusable.
+ * Runs the {@link TypeCheck} of all kinds after all singletons exist. The check initializes enums, whose
+ * constructors may need a bean. If that fails once, the enum stays unusable.
  */
 final class DeferredTypeCheck implements SmartInitializingSingleton {
     private final TypeCheck check = new TypeCheck();

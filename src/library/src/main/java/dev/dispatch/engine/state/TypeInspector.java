@@ -95,7 +95,7 @@ final class TypeInspector {
             } else if (!isOfJdk) {
                 inspect(type);
             }
-        } catch (RuntimeException | LinkageError | StackOverflowError e) { // Jackson has no limit for variants
+        } catch (RuntimeException | LinkageError | StackOverflowError e) { // Endless generics overflow Jackson
             log.debug("Cannot check the type {}; its values are still checked", type, e);
         }
     }
@@ -179,7 +179,7 @@ final class TypeInspector {
         }
     }
 
-    /** Also knows an unwrapped property, which a deserializer does not list. */
+    /** Asks the description of the type, because its deserializer does not list unwrapped properties. */
     private boolean canSet(JavaType type, String property) {
         return reading.introspectBeanDescription(type).findProperties().stream()
                 .anyMatch(each -> each.getName().equals(property) && each.couldDeserialize());
