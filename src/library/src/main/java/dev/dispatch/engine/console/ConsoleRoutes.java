@@ -31,6 +31,7 @@ import org.springframework.http.MediaTypeFactory;
 import org.springframework.util.StringUtils;
 import org.springframework.web.server.ResponseStatusException;
 import org.springframework.web.servlet.function.HandlerFunction;
+import org.springframework.web.servlet.function.RequestPredicate;
 import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.RouterFunctions;
 import org.springframework.web.servlet.function.ServerRequest;
@@ -59,7 +60,8 @@ public record ConsoleRoutes(
     public static final String TRACE_ID = "{traceId}";
 
     /** A link that is only a query works under any name that a proxy gives to the console. */
-    private static final String SLASH_SCRIPT = "<script type=\"module\" src=\"?file=slash.js\"></script>";
+    private static final String RELOCATE_SCRIPT =
+            "<script id=\"relocate\" type=\"module\" src=\"?file=relocate.js\" data-own-path=\"%s/\"></script>";
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
@@ -75,9 +77,10 @@ public record ConsoleRoutes(
         String api = root + "/api/workers";
 
         String kind = api + "/{kind}";
+        RequestPredicate firstPage = GET(root).or(GET(root + "/"));
         return RouterFunctions.route()
-                .GET(root, param("file", "slash.js"), request -> file(request, "workers/slash.js"))
-                .route(GET(root).or(GET(root + "/")).or(GET(root + "/workers/**")), this::page)
+                .route(firstPage.and(param("file", "relocate.js")), request -> file(request, "workers/relocate.js"))
+                .route(firstPage.or(GET(root + "/workers/**")), this::page)
                 .GET(root + "/files/workers/icon.svg", request -> file(request, "static/logo.svg")) // a released path
                 .GET(
                         root + "/files/workers/{file:[a-z]+\\.(?:css|js|svg)}",
@@ -144,10 +147,11 @@ public record ConsoleRoutes(
 
     private ServerResponse page(ServerRequest request) throws IOException {
         String path = request.requestPath().pathWithinApplication().value();
+        boolean isFirstPage = path.equals(root) || path.equals(root + "/");
         String page = new ClassPathResource("dispatch/workers/index.html")
                 .getContentAsString(UTF_8)
                 .replace("{base}", base(request, path))
-                .replace("{slashScript}", path.equals(root) ? SLASH_SCRIPT : "")
+                .replace("{relocateScript}", isFirstPage ? RELOCATE_SCRIPT.formatted(ownPath(path)) : "")
                 .replace("{access}", access.mayChange(request.servletRequest()) ? "full" : "read-only")
                 .replace("{csrfHeader}", csrf(request, "headerName"))
                 .replace("{csrfToken}", csrf(request, "token"))
@@ -160,13 +164,17 @@ public record ConsoleRoutes(
      * so it works with any context path and servlet path, and if a proxy publishes the console under another name.
      */
     private String base(ServerRequest request, String path) {
-        int depth = StringUtils.countOccurrencesOf(path, "/");
         if (request.servletRequest().getDispatcherType() == DispatcherType.FORWARD) {
             // The browser shows an address of the application, which may be outside of the console
-            return "../".repeat(depth - 1) + root.substring(1);
+            return ownPath(path);
         }
-        int depthInConsole = depth - StringUtils.countOccurrencesOf(root, "/");
+        int depthInConsole = StringUtils.countOccurrencesOf(path, "/") - StringUtils.countOccurrencesOf(root, "/");
         return depthInConsole == 0 ? root.substring(root.lastIndexOf('/') + 1) : "." + "/..".repeat(depthInConsole - 1);
+    }
+
+    /** The relative link from a page to the console, by way of the application's root. */
+    private String ownPath(String page) {
+        return "../".repeat(StringUtils.countOccurrencesOf(page, "/") - 1) + root.substring(1);
     }
 
     /** Reads Spring Security's CSRF token by reflection, as the application may not have that library. */

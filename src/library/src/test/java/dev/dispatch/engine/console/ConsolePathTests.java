@@ -115,14 +115,17 @@ class ConsolePathTests {
         });
     }
 
-    @Test
-    void pageWithoutASlashLoadsAScriptFromItsOwnAddress() {
-        application.withPropertyValues("dispatch.web.path=/jobs").run(context -> {
+    @ParameterizedTest
+    @CsvSource({"/admin/jobs, ../admin/jobs/", "/admin/jobs/, ../../admin/jobs/"})
+    void firstPageLoadsAScriptFromItsOwnAddress(String page, String ownPath) {
+        application.withPropertyValues("dispatch.web.path=/admin/jobs").run(context -> {
             MockMvcTester mvc = MockMvcTester.from(context);
 
-            assertThat(mvc.get().uri("/jobs")).bodyText().contains("src=\"?file=slash.js\"");
-            assertThat(mvc.get().uri("/jobs?file=slash.js")).bodyText().contains("location.replace");
-            assertThat(mvc.get().uri("/jobs/")).bodyText().doesNotContain("slash");
+            assertThat(mvc.get().uri(page))
+                    .bodyText()
+                    .contains("src=\"?file=relocate.js\" data-own-path=\"" + ownPath + '"');
+            assertThat(mvc.get().uri(page + "?file=relocate.js")).bodyText().contains("location.replace");
+            assertThat(mvc.get().uri("/admin/jobs/workers/a")).bodyText().doesNotContain("relocate");
         });
     }
 
