@@ -1,13 +1,24 @@
-// Behind a proxy, the links of the first page can miss the console's files. This script then goes to an address that has them.
-const home = document.querySelector("#home").href;
-// A proxy has renamed the console, and the address lacks its slash
-const withSlash = location.origin + location.pathname.replace(/\/?$/, "/");
-// A proxy has given only this page another address, and publishes the console under its own path
-const ownPath = document.querySelector("#relocate").dataset.ownPath;
+// Behind a proxy, the links of a page can miss the console's files. This script then goes to an address that has them.
+const here = location.origin + location.pathname;
+// For a proxy that renames the console, if the address lacks its slash
+const withSlash = here.replace(/\/?$/, "/");
+// The overview, for a proxy that moves only this page and also publishes the console under its own path
+const ownPath = document.querySelector("#no-files a").href;
 
-const withFiles = (address) => import(new URL("files/workers/api.js", address)).then(() => address);
+const hasFiles = (address) => import(new URL("files/workers/api.js", address)).then(() => true, () => false);
+const opensAnotherPage = (address) =>
+  fetch(address).then((page) => page.ok && page.url.split("?")[0] !== here, () => false);
 
-withFiles(home).catch(async () => {
-  const address = await withFiles(withSlash).catch(() => withFiles(new URL(ownPath, location.href)));
-  location.replace(address + location.search + location.hash);
-});
+async function relocate() {
+  if (await hasFiles(document.querySelector("#home").href)) return;
+  for (const address of [withSlash, ownPath]) {
+    // An address that leads to this page again would start an endless loop
+    if (await hasFiles(address) && await opensAnotherPage(address)) {
+      location.replace(address + location.search + location.hash);
+      return;
+    }
+  }
+  console.error("Found no address with the files of the console");
+}
+
+relocate();

@@ -19,7 +19,7 @@ import org.springframework.web.servlet.function.support.RouterFunctionMapping;
  * own mapping would refuse for their version, so the router functions of the application keep all other requests.
  * If such a function shares a path with the console, the console answers the requests without a valid version.
  *
- * <p>It is no {@link RouterFunctionMapping}, because the application may inject that bean by its type.
+ * <p>This class does not extend {@link RouterFunctionMapping}, because applications may inject that bean by its type.
  */
 final class ConsoleMapping implements HandlerMapping, Ordered {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);

@@ -59,10 +59,6 @@ public record ConsoleRoutes(
         Supplier<KindPauses> pauses) {
     public static final String TRACE_ID = "{traceId}";
 
-    /** A link that is only a query works under any name that a proxy gives to the console. */
-    private static final String RELOCATE_SCRIPT =
-            "<script id=\"relocate\" type=\"module\" src=\"?file=relocate.js\" data-own-path=\"%s/\"></script>";
-
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     public RouterFunction<ServerResponse> routes() {
@@ -77,10 +73,11 @@ public record ConsoleRoutes(
         String api = root + "/api/workers";
 
         String kind = api + "/{kind}";
-        RequestPredicate firstPage = GET(root).or(GET(root + "/"));
+        RequestPredicate pages = GET(root).or(GET(root + "/")).or(GET(root + "/workers/**"));
         return RouterFunctions.route()
-                .route(firstPage.and(param("file", "relocate.js")), request -> file(request, "workers/relocate.js"))
-                .route(firstPage.or(GET(root + "/workers/**")), this::page)
+                // A link that is only a query works under any name that a proxy gives to a page
+                .route(pages.and(param("file", "relocate.js")), request -> file(request, "workers/relocate.js"))
+                .route(pages, this::page)
                 .GET(root + "/files/workers/icon.svg", request -> file(request, "static/logo.svg")) // a released path
                 .GET(
                         root + "/files/workers/{file:[a-z]+\\.(?:css|js|svg)}",
@@ -147,11 +144,10 @@ public record ConsoleRoutes(
 
     private ServerResponse page(ServerRequest request) throws IOException {
         String path = request.requestPath().pathWithinApplication().value();
-        boolean isFirstPage = path.equals(root) || path.equals(root + "/");
         String page = new ClassPathResource("dispatch/workers/index.html")
                 .getContentAsString(UTF_8)
                 .replace("{base}", base(request, path))
-                .replace("{relocateScript}", isFirstPage ? RELOCATE_SCRIPT.formatted(ownPath(path)) : "")
+                .replace("{ownPath}", ownPath(path))
                 .replace("{access}", access.mayChange(request.servletRequest()) ? "full" : "read-only")
                 .replace("{csrfHeader}", csrf(request, "headerName"))
                 .replace("{csrfToken}", csrf(request, "token"))
@@ -160,8 +156,8 @@ public record ConsoleRoutes(
     }
 
     /**
-     * The relative link from a page to the console, without a slash at its end. It stays inside the console if it can,
-     * so it works with any context path and servlet path, and if a proxy publishes the console under another name.
+     * The relative link from a page to the console, without a slash at its end. The link stays inside the console if it
+     * can, so it works with any context path and servlet path, and if a proxy publishes the console under another name.
      */
     private String base(ServerRequest request, String path) {
         if (request.servletRequest().getDispatcherType() == DispatcherType.FORWARD) {

@@ -47,6 +47,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -710,6 +712,62 @@ class ConsoleBrowserTests {
                 .contains("default-src 'none'", "script-src 'self';", "frame-ancestors 'self'")
                 .doesNotContain("unsafe");
         assertThat(page.getHeaderField("X-Content-Type-Options")).isEqualTo("nosniff");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/jobs/, /jobs/", "/jobs, /jobs/", "/jobs?from=mail#kinds, /jobs/?from=mail#kinds"})
+    void consoleOpensIfAProxyRenamesIt(String page, String address) throws IOException {
+        try (ReverseProxy proxy = proxy(Map.of("/jobs(.*)", CONSOLE + "$1"));
+                Browser browser = Browser.open(proxy.port())) {
+            assertShowsOverviewAt(browser.show(page), address);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/, /", "/admin, ''", "/admin, /", "/admin, /workers"})
+    void consoleOpensIfAProxyMovesOnlyOnePage(String page, String target) throws IOException {
+        try (ReverseProxy proxy =
+                        proxy(Map.of(page + "(\\?.*)", CONSOLE + target + "$1", "/dispatch(/.*)", CONSOLE + "$1"));
+                Browser browser = Browser.open(proxy.port())) {
+            browser.show(page + "?from=mail#kinds");
+
+            // The page /dispatch links to dispatch/files, which also works from /admin
+            assertShowsOverviewAt(browser, (target.isEmpty() ? page : "/dispatch/") + "?from=mail#kinds");
+        }
+    }
+
+    @Test
+    void noticeLeadsToTheConsoleIfAProxyDropsTheQuery() throws IOException {
+        try (ReverseProxy proxy = proxy(Map.of("/admin.*", CONSOLE + "/", "/dispatch(/.*)", CONSOLE + "$1"));
+                Browser browser = Browser.open(proxy.port())) {
+            browser.visit("/admin");
+            browser.click("#no-files a");
+            browser.awaitLive();
+
+            assertShowsOverviewAt(browser, "/dispatch/");
+        }
+    }
+
+    @Test
+    void pageDoesNotReloadItselfIfAProxyDropsItsSlash() throws IOException {
+        try (ReverseProxy proxy = proxy(Map.of("/jobs/(\\?.*)?", CONSOLE + "$1", "/jobs(/[^?].*)", CONSOLE + "$1"));
+                Browser browser = Browser.open(proxy.port())) {
+            browser.visit("/jobs/");
+
+            await().until(() -> String.join("\n", browser.consoleMessages()).contains("Found no address"));
+            assertThat(browser.shows("#no-files")).isTrue();
+        }
+    }
+
+    private ReverseProxy proxy(Map<String, String> rewrites) throws IOException {
+        return new ReverseProxy(DeviceApplication.port(application), rewrites);
+    }
+
+    private static void assertShowsOverviewAt(Browser browser, String address) {
+        browser.find("[data-name=devices]");
+        assertThat(browser.run("return location.pathname + location.search + location.hash"))
+                .isEqualTo(address);
+        assertThat(browser.shows("#no-files")).isFalse();
     }
 
     private static void replaceInDraft(Browser browser, String before, String after) {

@@ -93,7 +93,7 @@ class ConsolePathTests {
         });
     }
 
-    /** A proxy publishes the console as {@code /jobs/}, so a link that leaves this path fails. */
+    /** A proxy publishes the console as {@code /jobs/}. Only the notice about missing files may leave this path. */
     @Test
     void linksStayInsideTheConsole() {
         application.run(context -> {
@@ -110,22 +110,22 @@ class ConsolePathTests {
                                         .resolve(link.group(1))
                                         .toString()))
                         .contains("/jobs/", "/jobs" + FILE, "/jobs/api/workers")
-                        .allMatch(link -> link.startsWith("/jobs/"));
+                        .filteredOn(link -> !link.startsWith("/jobs/"))
+                        .containsExactly("/dispatch/");
             }
         });
     }
 
     @ParameterizedTest
-    @CsvSource({"/admin/jobs, ../admin/jobs/", "/admin/jobs/, ../../admin/jobs/"})
-    void firstPageLoadsAScriptFromItsOwnAddress(String page, String ownPath) {
+    @CsvSource({"/admin/jobs, ../", "/admin/jobs/, ../../", "/admin/jobs/workers/a, ../../../"})
+    void pageLoadsAScriptFromItsOwnAddress(String page, String toApplication) {
         application.withPropertyValues("dispatch.web.path=/admin/jobs").run(context -> {
             MockMvcTester mvc = MockMvcTester.from(context);
 
             assertThat(mvc.get().uri(page))
                     .bodyText()
-                    .contains("src=\"?file=relocate.js\" data-own-path=\"" + ownPath + '"');
+                    .contains("src=\"?file=relocate.js\"", "href=\"" + toApplication + "admin/jobs/\">Open");
             assertThat(mvc.get().uri(page + "?file=relocate.js")).bodyText().contains("location.replace");
-            assertThat(mvc.get().uri("/admin/jobs/workers/a")).bodyText().doesNotContain("relocate");
         });
     }
 
