@@ -3,7 +3,7 @@ const here = location.origin + location.pathname;
 // For a proxy that renames the console, if the address lacks its slash
 const withSlash = here.replace(/\/?$/, "/");
 // The overview, for a proxy that moves only this page and also publishes the console under its own path
-const ownPath = document.querySelector("#no-files a").href;
+const ownPath = new URL("../../", document.querySelector("#own-path").src).href;
 
 const hasFiles = (address) => import(new URL("files/workers/api.js", address)).then(() => true, () => false);
 const opensAnotherPage = (address) =>

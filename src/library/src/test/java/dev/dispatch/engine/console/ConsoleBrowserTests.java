@@ -737,14 +737,10 @@ class ConsoleBrowserTests {
     }
 
     @Test
-    void noticeLeadsToTheConsoleIfAProxyDropsTheQuery() throws IOException {
+    void consoleOpensIfAProxyDropsTheQuery() throws IOException {
         try (ReverseProxy proxy = proxy(Map.of("/admin.*", CONSOLE + "/", "/dispatch(/.*)", CONSOLE + "$1"));
                 Browser browser = Browser.open(proxy.port())) {
-            browser.visit("/admin");
-            browser.click("#no-files a");
-            browser.awaitLive();
-
-            assertShowsOverviewAt(browser, "/dispatch/");
+            assertShowsOverviewAt(browser.show("/admin"), "/dispatch/");
         }
     }
 
@@ -755,7 +751,7 @@ class ConsoleBrowserTests {
             browser.visit("/jobs/");
 
             await().until(() -> String.join("\n", browser.consoleMessages()).contains("Found no address"));
-            assertThat(browser.shows("#no-files")).isTrue();
+            assertThat(browser.run("return location.pathname")).isEqualTo("/jobs/");
         }
     }
 
@@ -767,7 +763,6 @@ class ConsoleBrowserTests {
         browser.find("[data-name=devices]");
         assertThat(browser.run("return location.pathname + location.search + location.hash"))
                 .isEqualTo(address);
-        assertThat(browser.shows("#no-files")).isFalse();
     }
 
     private static void replaceInDraft(Browser browser, String before, String after) {

@@ -93,7 +93,7 @@ class ConsolePathTests {
         });
     }
 
-    /** A proxy publishes the console as {@code /jobs/}. Only the notice about missing files may leave this path. */
+    /** A proxy publishes the console as {@code /jobs/}. Only the second link to relocate.js may leave this path. */
     @Test
     void linksStayInsideTheConsole() {
         application.run(context -> {
@@ -111,7 +111,7 @@ class ConsolePathTests {
                                         .toString()))
                         .contains("/jobs/", "/jobs" + FILE, "/jobs/api/workers")
                         .filteredOn(link -> !link.startsWith("/jobs/"))
-                        .containsExactly("/dispatch/");
+                        .containsExactly("/dispatch/files/workers/relocate.js");
             }
         });
     }
@@ -124,7 +124,8 @@ class ConsolePathTests {
 
             assertThat(mvc.get().uri(page))
                     .bodyText()
-                    .contains("src=\"?file=relocate.js\"", "href=\"" + toApplication + "admin/jobs/\">Open");
+                    .contains(
+                            "src=\"?file=relocate.js\"", '"' + toApplication + "admin/jobs/files/workers/relocate.js");
             assertThat(mvc.get().uri(page + "?file=relocate.js")).bodyText().contains("location.replace");
         });
     }
