@@ -1,9 +1,9 @@
-// Behind a proxy, the links of a page can miss the console's files. This script then goes to an address that has them.
+// Behind a proxy, the links to the console's files can break. This script then redirects to an address where they work.
 const here = location.origin + location.pathname;
-// For a proxy that renames the console, if the address lacks its slash
+// The address to try if a proxy renames the console and the user left out the trailing slash
 const withSlash = here.replace(/\/?$/, "/");
-// The overview, for a proxy that moves only this page and also publishes the console under its own path
-const ownPath = new URL("../../", document.querySelector("#own-path").src).href;
+// The address to try if a proxy publishes this page elsewhere, but the rest of the console under its original path
+const originalAddress = new URL("../../", document.querySelector("#own-path").src).href;
 
 const hasFiles = (address) => import(new URL("files/workers/api.js", address)).then(() => true, () => false);
 const opensAnotherPage = (address) =>
@@ -11,7 +11,7 @@ const opensAnotherPage = (address) =>
 
 async function relocate() {
   if (await hasFiles(document.querySelector("#home").href)) return;
-  for (const address of [withSlash, ownPath]) {
+  for (const address of [withSlash, originalAddress]) {
     // An address that leads to this page again would start an endless loop
     if (await hasFiles(address) && await opensAnotherPage(address)) {
       location.replace(address + location.search + location.hash);
@@ -21,4 +21,8 @@ async function relocate() {
   console.error("Found no address with the files of the console");
 }
 
-relocate();
+// The page links to this script twice, and both links may work
+if (!window.relocateStarted) {
+  window.relocateStarted = true;
+  relocate();
+}

@@ -168,7 +168,7 @@ public record ConsoleRoutes(
         return depthInConsole == 0 ? root.substring(root.lastIndexOf('/') + 1) : "." + "/..".repeat(depthInConsole - 1);
     }
 
-    /** The relative link from a page to the console, by way of the application's root. */
+    /** The relative link that goes up from a page to the application's root, and then down to the console. */
     private String ownPath(String page) {
         return "../".repeat(StringUtils.countOccurrencesOf(page, "/") - 1) + root.substring(1);
     }

@@ -731,7 +731,7 @@ class ConsoleBrowserTests {
                 Browser browser = Browser.open(proxy.port())) {
             browser.show(page + "?from=mail#kinds");
 
-            // The page /dispatch links to dispatch/files, which also works from /admin
+            // The page /dispatch has relative links to dispatch/files. They also work from /admin, so the browser stays
             assertShowsOverviewAt(browser, (target.isEmpty() ? page : "/dispatch/") + "?from=mail#kinds");
         }
     }

@@ -118,7 +118,7 @@ class ConsolePathTests {
 
     @ParameterizedTest
     @CsvSource({"/admin/jobs, ../", "/admin/jobs/, ../../", "/admin/jobs/workers/a, ../../../"})
-    void pageLoadsAScriptFromItsOwnAddress(String page, String toApplication) {
+    void pageLinksToRelocateScriptByQueryAndByPath(String page, String toApplication) {
         application.withPropertyValues("dispatch.web.path=/admin/jobs").run(context -> {
             MockMvcTester mvc = MockMvcTester.from(context);
 
