@@ -3,26 +3,53 @@ package dev.dispatch.engine.call;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.TypeCheck;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextAware;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Runs the {@link TypeCheck} of all kinds after all singletons exist. The check initializes enums, whose
- * constructors may need a bean. If that fails once, the enum stays unusable.
+ * Runs the {@link TypeCheck} of all kinds late in the start. The check initializes enums, whose constructors may need
+ * something that the application sets during its start. An enum whose initialization has failed once stays unusable.
+ *
+ * <p>The check of subtypes waits until the application is ready. The check of declared types does not, because the
+ * codecs have already initialized their enums, and because an {@code ApplicationRunner} may never return.
  */
-final class DeferredTypeCheck implements SmartInitializingSingleton {
+final class DeferredTypeCheck implements SmartInitializingSingleton, ApplicationContextAware {
     private final TypeCheck check = new TypeCheck();
     private final List<Runnable> pending = new CopyOnWriteArrayList<>();
+    private @Nullable ApplicationContext context;
 
     void add(JsonMapper mapper, JavaType state, @Nullable MessageCodec messages) {
-        pending.add(() -> check.warnAbout(mapper, state, messages));
+        pending.add(() -> check.warnAboutDeclaredTypes(mapper, state, messages));
+    }
+
+    @Override
+    public void setApplicationContext(ApplicationContext context) {
+        this.context = context;
     }
 
     @Override
     public void afterSingletonsInstantiated() {
         pending.forEach(Runnable::run);
+        var application = (ConfigurableApplicationContext) Objects.requireNonNull(context);
+        // Only a SpringApplication publishes ApplicationReadyEvent, and only its context has the arguments as a bean
+        boolean isSpringApplication =
+                application.getBeanNamesForType(ApplicationArguments.class, true, false).length > 0;
+        Class<?> lastEvent = isSpringApplication ? ApplicationReadyEvent.class : ContextRefreshedEvent.class;
+        // A listener that is added now runs after the listeners of the application
+        application.addApplicationListener(event -> {
+            if (lastEvent.isInstance(event)) {
+                check.warnAboutSubtypes();
+            }
+        });
     }
 }

@@ -5,11 +5,13 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.dispatch.engine.state.ComparedFields.ComparedField;
 import dev.dispatch.worker.Workers;
 import java.io.Writer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -55,6 +57,7 @@ final class TypeInspector {
 
     private final ComparedFields fields = new ComparedFields();
     private final Map<Class<?>, Set<JavaType>> visited = new HashMap<>();
+    private final Queue<JavaType> subtypes = new ArrayDeque<>();
     private final Set<String> findings = new TreeSet<>();
     private final JsonMapper mapper;
     private final Remedies remedies;
@@ -79,7 +82,7 @@ final class TypeInspector {
         return findings;
     }
 
-    /** Never throws. */
+    /** Leaves the subtypes of polymorphic types to {@link #visitSubtypes}. Never throws. */
     void visit(JavaType type) {
         Set<JavaType> variants = visited.computeIfAbsent(type.getRawClass(), any -> new HashSet<>());
         boolean isOfJdk = type.isPrimitive() || type.getRawClass().getName().startsWith("java.");
@@ -95,8 +98,16 @@ final class TypeInspector {
             } else if (!isOfJdk) {
                 inspect(type);
             }
-        } catch (RuntimeException | LinkageError | StackOverflowError e) { // Endless generics overflow Jackson
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            // Jackson overflows the stack on a generic type that nests without end
             log.debug("Cannot check the type {}; its values are still checked", type, e);
+        }
+    }
+
+    /** Visits the subtypes of the visited types, at any depth. Never throws. */
+    void visitSubtypes() {
+        while (!subtypes.isEmpty()) {
+            visit(subtypes.remove());
         }
     }
 
@@ -134,7 +145,7 @@ final class TypeInspector {
             writing.getConfig()
                     .getSubtypeResolver()
                     .collectAndResolveSubtypesByClass(writing.getConfig(), annotated)
-                    .forEach(subtype -> visit(writing.constructSpecializedType(type, subtype.getType())));
+                    .forEach(subtype -> subtypes.add(writing.constructSpecializedType(type, subtype.getType())));
         }
     }
 

@@ -34,9 +34,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.event.EventListener;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.annotation.JsonDeserialize;
@@ -403,6 +408,72 @@ class TypeCheckTests {
 
         assertThat(Translated.OPEN).hasToString("Offen");
         assertThat(log).contains("Translated is stored by its toString()");
+    }
+
+    enum Loaded {
+        OPEN(Loader.open.orElseThrow());
+
+        private final String label;
+
+        Loaded(String label) {
+            this.label = label;
+        }
+
+        @Override
+        public String toString() {
+            return label;
+        }
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    sealed interface Claim {}
+
+    record Filed(Loaded status) implements Claim {}
+
+    static class Claims implements Worker<Claim> {
+        @Override
+        public Claim turn(Claim state, Turn turn) {
+            return state;
+        }
+    }
+
+    /** Loads the texts in the last step of the start, after all runners. */
+    @AutoConfigureTestWorkers(Claims.class)
+    static class Loader {
+        static volatile Optional<String> open = Optional.empty();
+
+        @EventListener(ApplicationReadyEvent.class)
+        void load() {
+            open = Optional.of("Offen");
+        }
+    }
+
+    @Test
+    void enumInASubtypeIsNotInitializedBeforeTheApplicationIsReady(CapturedOutput log) {
+        withoutWeb(Loader.class).run().close();
+
+        assertThat(Loaded.OPEN).hasToString("Offen");
+        assertThat(log).containsOnlyOnce("Loaded is stored by its toString()");
+    }
+
+    /** A runner may never return. */
+    @Test
+    void declaredTypesAreCheckedBeforeTheRunners(CapturedOutput log) {
+        StringBuilder before = new StringBuilder();
+        ApplicationRunner runner = arguments -> before.append(log.getAll());
+
+        withoutWeb(Application.class)
+                .initializers(context -> context.getBeanFactory().registerSingleton("runner", runner))
+                .run()
+                .close();
+
+        assertThat(before).contains(LABEL, FLAG);
+    }
+
+    private static SpringApplicationBuilder withoutWeb(Class<?> application) {
+        return new SpringApplicationBuilder(application)
+                .web(WebApplicationType.NONE)
+                .properties("logging.level.dev.dispatch.worker.Workers=warn");
     }
 
     @Test

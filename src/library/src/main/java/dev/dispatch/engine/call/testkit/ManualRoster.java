@@ -92,7 +92,9 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
         JavaType type = mapper.constructType(state);
         MessageCodec messages = ReceiverTypes.messagesOf(
                 mapper, ResolvableType.forInstance(worker), worker.getClass().getName());
-        new TypeCheck().warnAbout(mapper, type, messages);
+        TypeCheck check = new TypeCheck();
+        check.warnAboutDeclaredTypes(mapper, type, messages);
+        check.warnAboutSubtypes();
         WorkerKind<S> kind =
                 new WorkerKind<S>(name, () -> worker, new StateCodec<>(mapper, type), defaults).withMessages(messages);
         return new ManualRoster<>(kind, clock, (any, key, news) -> {});
