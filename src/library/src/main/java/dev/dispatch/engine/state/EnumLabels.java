@@ -10,8 +10,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.ClassUtils;
 import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.AnnotatedClass;
@@ -19,17 +21,23 @@ import tools.jackson.databind.introspect.AnnotatedClass;
 /**
  * Deals with enums whose {@code toString()} is a label. Jackson 3 writes the label by default, while Jackson 2 and some
  * mappers write the name. So a store can have both.
+ *
+ * <p>Like Jackson, this class never calls {@code toString()} on a pinned constant, which has a text of its own such as
+ * {@code @JsonProperty} gives. That call may fail while the application starts.
  */
 final class EnumLabels {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private EnumLabels() {}
 
+    /** Whether a constant overrides {@code toString()}. */
     static boolean hasLabels(Class<?> type) {
-        return Stream.of(constantsOf(type)).anyMatch(EnumLabels::hasLabel);
+        return Stream.of(constantsOf(type))
+                .map(constant -> ClassUtils.getMethod(constant.getClass(), "toString"))
+                .anyMatch(method -> method.getDeclaringClass() != Enum.class);
     }
 
-    /** The constants that have a label, and no text of their own such as {@code @JsonProperty} gives. */
+    /** The constants that have a label and are not pinned. */
     static List<Enum<?>> unpinned(MapperConfig<?> config, AnnotatedClass type) {
         Enum<?>[] all = constantsOf(type.getRawType());
         String[] pinned = config.getAnnotationIntrospector().findEnumValues(config, type, all, new String[all.length]);
@@ -40,7 +48,7 @@ final class EnumLabels {
     }
 
     /**
-     * Makes the name and the label of each constant its aliases, unless that text could also mean another constant.
+     * Makes the name and the label (or pinned text) of each constant its aliases, unless they could also mean another one.
      *
      * @param aliases those of {@code constants} that the application has declared
      */
@@ -54,9 +62,10 @@ final class EnumLabels {
             return;
         }
         Map<String, Set<Enum<?>>> meanings = meanings(application, config, type);
+        String[] pinned = application.findEnumValues(config, type, constants, new String[constants.length]);
         for (int index = 0; index < constants.length; index++) {
             Set<Enum<?>> only = Set.of(constants[index]);
-            Stream<String> added = nameAndLabel(constants[index])
+            Stream<String> added = nameAndText(constants[index], pinned[index])
                     .filter(text -> only.equals(meanings.get(text)))
                     .filter(text -> !text.chars().allMatch(Character::isDigit)); // that could be an ordinal
             aliases[index] = Stream.concat(Stream.ofNullable(aliases[index]).flatMap(Stream::of), added)
@@ -73,8 +82,8 @@ final class EnumLabels {
         application.findEnumAliases(config, type, all, aliases);
         Map<String, Set<Enum<?>>> meanings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (int index = 0; index < all.length; index++) {
-            List<String> texts = new ArrayList<>(nameAndLabel(all[index]).toList());
-            Stream.ofNullable(pinned[index]).forEach(texts::add);
+            List<String> texts =
+                    new ArrayList<>(nameAndText(all[index], pinned[index]).toList());
             Stream.ofNullable(aliases[index]).flatMap(Stream::of).forEach(texts::add);
             for (String text : texts) {
                 meanings.computeIfAbsent(text, any -> new HashSet<>()).add(all[index]);
@@ -83,8 +92,8 @@ final class EnumLabels {
         return meanings;
     }
 
-    private static Stream<String> nameAndLabel(Enum<?> constant) {
-        return Stream.of(constant.name(), labelOf(constant));
+    private static Stream<String> nameAndText(Enum<?> constant, @Nullable String pinned) {
+        return Stream.of(constant.name(), pinned == null ? labelOf(constant) : pinned);
     }
 
     private static boolean hasLabel(Enum<?> constant) {

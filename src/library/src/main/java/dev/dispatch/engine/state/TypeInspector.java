@@ -204,8 +204,11 @@ final class TypeInspector {
     }
 
     private void inspectEnum(AnnotatedClass type, boolean hasStandardReader) {
+        if (!writing.isEnabled(EnumFeature.WRITE_ENUMS_USING_TO_STRING)) {
+            return;
+        }
         List<Enum<?>> unpinned = EnumLabels.unpinned(writing.getConfig(), type);
-        if (unpinned.isEmpty() || !writing.isEnabled(EnumFeature.WRITE_ENUMS_USING_TO_STRING)) {
+        if (unpinned.isEmpty()) {
             return;
         }
         JsonNode stored =

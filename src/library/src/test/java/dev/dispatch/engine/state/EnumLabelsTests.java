@@ -22,6 +22,9 @@ class EnumLabelsTests {
     private static final JsonMapper BY_NAME = JsonMapper.builder()
             .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING, EnumFeature.READ_ENUMS_USING_TO_STRING)
             .build();
+    private static final JsonMapper LENIENT = JsonMapper.builder()
+            .enable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
+            .build();
 
     enum Stage {
         @JsonEnumDefaultValue
@@ -96,10 +99,7 @@ class EnumLabelsTests {
 
     @Test
     void nameIsNotTakenForAnUnknownConstant() {
-        JsonMapper lenient = JsonMapper.builder()
-                .enable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
-                .build();
-        StateCodec<Order> codec = codec(lenient, Order.class);
+        StateCodec<Order> codec = codec(LENIENT, Order.class);
         var stored = codec.read(json("{'stage':'PAID','steps':{'OPEN':['LOST']}}"));
 
         assertThat(stored.state()).isEqualTo(new Order(Stage.PAID, Map.of(Stage.OPEN, List.of(Stage.OPEN))));
@@ -162,6 +162,41 @@ class EnumLabelsTests {
         assertThatIllegalStateException()
                 .isThrownBy(() -> codec.read(json("'closed'")))
                 .withMessageEndingWith("Let the @JsonCreator of Translated accept the stored text");
+    }
+
+    enum Pinned {
+        @JsonProperty("paid")
+        PAID,
+        @JsonEnumDefaultValue
+        @JsonProperty("unknown")
+        UNKNOWN;
+
+        @Override
+        public String toString() {
+            throw new LinkageError("The class with the translations cannot be initialized yet");
+        }
+    }
+
+    record Payments(Pinned last, Map<Pinned, Integer> counts) {}
+
+    @Test
+    void pinnedConstantIsNotAskedForItsLabel() {
+        assertThat(turn(Payments.class, "{'last':'PAID','counts':{'paid':1}}", payments -> payments))
+                .isEqualTo("{'last':'paid','counts':{'paid':1}}");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> codec(Pinned.class).read(json("'lost'")))
+                .withMessageContaining("@JsonAlias");
+    }
+
+    /** Jackson does not write that label, so the text can belong to a constant of another version. */
+    @Test
+    void labelOfAPinnedConstantIsKeptAsAnUnknownConstant() {
+        String json = "{'stage':'Reworded after it was pinned','steps':{}}";
+        StateCodec<Order> codec = codec(LENIENT, Order.class);
+        var stored = codec.read(json(json));
+
+        assertThat(stored.state().stage()).isEqualTo(Stage.OPEN);
+        assertThat(text(codec.write(stored.state(), stored))).isEqualTo(json);
     }
 
     @Test
