@@ -82,7 +82,7 @@ class WorkersWebConfiguration {
     }
 
     /** Null without API versioning. A condition could not tell, because a {@code WebMvcConfigurer} can turn it on. */
-    @Bean
+    @Bean("dispatch.consoleMapping")
     @Nullable
     ConsoleMapping dispatchConsoleMapping(
             @Qualifier(ROUTES) RouterFunction<?> console,

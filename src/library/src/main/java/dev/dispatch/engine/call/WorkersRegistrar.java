@@ -80,10 +80,11 @@ public record WorkersRegistrar(
                     () -> beans.getBean(JobRegistry.class).toKind(kind, observer(beans, kind), InstantSource.system()));
         }
         checkKinds.accept(kinds);
-        register(registry, "dispatchTypeCheck", new RootBeanDefinition(DeferredTypeCheck.class, () -> types));
+        // The dot keeps these names apart from those that a component scan gives to the application's beans
+        register(registry, "dispatch.typeCheck", new RootBeanDefinition(DeferredTypeCheck.class, () -> types));
         register(
                 registry,
-                "dispatchGiveUpCheck",
+                "dispatch.giveUpCheck",
                 new RootBeanDefinition(GiveUpCheck.class, () -> new GiveUpCheck(beans, workers)));
         TurnRollbackInterceptor.register(registry, methodsWithTurnByBean(jobs));
         if (!registry.containsBeanDefinition(DeclaredTypeCheck.BEAN)) { // a test slice has no auto-configuration

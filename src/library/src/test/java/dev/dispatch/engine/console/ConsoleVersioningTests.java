@@ -184,6 +184,6 @@ class ConsoleVersioningTests {
                 .withUserConfiguration(UnstartedApplication.class)
                 .run(context -> assertThat(context.getBeansOfType(HandlerMapping.class))
                         .containsKey("routerFunctionMapping")
-                        .doesNotContainKey("dispatchConsoleMapping"));
+                        .doesNotContainKey("dispatch.consoleMapping"));
     }
 }

@@ -358,6 +358,15 @@ class TypeCheckTests {
         assertThat(log).containsOnlyOnce(LABEL).containsOnlyOnce(FLAG);
     }
 
+    @Test
+    void applicationKeepsBeansThatAreNamedLikeTheChecks() {
+        new ApplicationContextRunner()
+                .withUserConfiguration(Application.class)
+                .withBean("dispatchTypeCheck", String.class, () -> "types")
+                .withBean("dispatchGiveUpCheck", String.class, () -> "give-ups")
+                .run(context -> assertThat(context.getBeansOfType(String.class)).containsValues("types", "give-ups"));
+    }
+
     /** Like a static holder of the application context. */
     record Texts(Workers<Ticket> createdFirst) implements InitializingBean {
         static volatile Optional<String> open = Optional.empty();
