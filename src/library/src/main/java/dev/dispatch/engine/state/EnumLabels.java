@@ -1,5 +1,6 @@
 package dev.dispatch.engine.state;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import dev.dispatch.worker.Workers;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,14 +17,15 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
 
 /**
  * Deals with enums whose {@code toString()} is a label. Jackson 3 writes the label by default, while Jackson 2 and some
  * mappers write the name. So a store can have both.
  *
- * <p>Like Jackson, this class never calls {@code toString()} on a pinned constant, which has a text of its own such as
- * {@code @JsonProperty} gives. That call may fail while the application starts.
+ * <p>A constant is pinned if an annotation such as {@code @JsonProperty} sets its stored text. Like Jackson, this class
+ * never calls {@code toString()} on a pinned constant, because that call may fail while the application starts.
  */
 final class EnumLabels {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -33,7 +35,8 @@ final class EnumLabels {
     /** Whether a constant overrides {@code toString()}. */
     static boolean hasLabels(Class<?> type) {
         return Stream.of(constantsOf(type))
-                .map(constant -> ClassUtils.getMethod(constant.getClass(), "toString"))
+                .map(Object::getClass) // a constant with a body has a class of its own
+                .map(own -> ClassUtils.getMethod(own, "toString"))
                 .anyMatch(method -> method.getDeclaringClass() != Enum.class);
     }
 
@@ -48,7 +51,8 @@ final class EnumLabels {
     }
 
     /**
-     * Makes the name and the label (or pinned text) of each constant its aliases, unless they could also mean another one.
+     * Adds two aliases to each constant: its name, and its pinned text or else its label. Skips an alias that could
+     * also mean another constant.
      *
      * @param aliases those of {@code constants} that the application has declared
      */
@@ -58,7 +62,7 @@ final class EnumLabels {
             AnnotatedClass type,
             Enum<?>[] constants,
             String[][] aliases) {
-        if (!hasLabels(type.getRawType())) {
+        if (!hasLabels(type.getRawType()) || hasOwnFormat(application, config, type)) {
             return;
         }
         Map<String, Set<Enum<?>>> meanings = meanings(application, config, type);
@@ -71,6 +75,19 @@ final class EnumLabels {
             aliases[index] = Stream.concat(Stream.ofNullable(aliases[index]).flatMap(Stream::of), added)
                     .toArray(String[]::new);
         }
+    }
+
+    /** Whether the enum chooses its texts with {@code @JsonValue} or {@code @JsonCreator}. */
+    private static boolean hasOwnFormat(
+            AnnotationIntrospector application, MapperConfig<?> config, AnnotatedClass type) {
+        List<Annotated> members = new ArrayList<>(type.getFactoryMethods());
+        type.memberMethods().forEach(members::add);
+        type.fields().forEach(members::add);
+        return members.stream().anyMatch(member -> {
+            JsonCreator.Mode creator = application.findCreatorAnnotation(config, member);
+            return (creator != null && creator != JsonCreator.Mode.DISABLED)
+                    || Boolean.TRUE.equals(application.hasAsValue(config, member));
+        });
     }
 
     /** The constants that each text can mean. Case does not count, because the mapper or a field may ignore it. */

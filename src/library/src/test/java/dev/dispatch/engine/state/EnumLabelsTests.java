@@ -11,6 +11,7 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -197,6 +198,44 @@ class EnumLabelsTests {
 
         assertThat(stored.state().stage()).isEqualTo(Stage.OPEN);
         assertThat(text(codec.write(stored.state(), stored))).isEqualTo(json);
+    }
+
+    enum Coded {
+        PAID,
+        @JsonEnumDefaultValue
+        UNKNOWN;
+
+        @JsonValue
+        String code() {
+            return name().substring(0, 1);
+        }
+
+        @Override
+        public String toString() {
+            return "Label " + code();
+        }
+    }
+
+    enum Parsed {
+        OPEN;
+
+        @JsonCreator
+        static Parsed of(String text) {
+            return valueOf(text);
+        }
+
+        @Override
+        public String toString() {
+            throw new LinkageError("The class with the translations cannot be initialized yet");
+        }
+    }
+
+    @Test
+    void enumWithItsOwnFormatGetsNoFurtherTexts() {
+        assertThat(codec(LENIENT, Coded.class).read(json("'PAID'")).state()).isEqualTo(Coded.UNKNOWN);
+        assertThat(codec(LENIENT, Coded.class).read(json("'Label P'")).state()).isEqualTo(Coded.UNKNOWN);
+        assertThat(codec(BY_NAME, Parsed.class).read(json("'OPEN'")).state().name())
+                .isEqualTo("OPEN");
     }
 
     @Test
