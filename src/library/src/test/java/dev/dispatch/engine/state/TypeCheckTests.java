@@ -41,7 +41,7 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.context.event.EventListener;
+import org.springframework.context.ApplicationListener;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.annotation.JsonDeserialize;
@@ -448,18 +448,19 @@ class TypeCheckTests {
 
     /** Loads the texts in the last step of the start, after all runners. */
     @AutoConfigureTestWorkers(Claims.class)
-    static class Loader {
+    static class Loader implements ApplicationListener<ApplicationReadyEvent> {
         static volatile Optional<String> open = Optional.empty();
 
-        @EventListener(ApplicationReadyEvent.class)
-        void load() {
+        @Override
+        public void onApplicationEvent(ApplicationReadyEvent event) {
             open = Optional.of("Offen");
         }
     }
 
     @Test
     void enumInASubtypeIsNotInitializedBeforeTheApplicationIsReady(CapturedOutput log) {
-        withoutWeb(Loader.class).run().close();
+        // Spring calls a lazy listener after all others
+        withoutWeb(Loader.class).lazyInitialization(true).run().close();
 
         assertThat(Loaded.OPEN).hasToString("Offen");
         assertThat(log).containsOnlyOnce("Loaded is stored by its toString()");
@@ -483,6 +484,39 @@ class TypeCheckTests {
         return new SpringApplicationBuilder(application)
                 .web(WebApplicationType.NONE)
                 .properties("logging.level.dev.dispatch.worker.Workers=warn");
+    }
+
+    enum Prepared {
+        OPEN;
+
+        private final String label = Fixture.open.orElseThrow();
+
+        @Override
+        public String toString() {
+            return label;
+        }
+    }
+
+    static class Fixture {
+        static volatile Optional<String> open = Optional.empty();
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    sealed interface Case {}
+
+    record New() implements Case {}
+
+    record Opened(Prepared status) implements Case {}
+
+    @Test
+    void unitTestChecksSubtypesAtItsFirstChange(CapturedOutput log) {
+        TestWorkers<Case> cases = new TestWorkers<>((state, turn) -> state, Case.class, Instant.EPOCH);
+        Fixture.open = Optional.of("Offen");
+
+        cases.enlist("1", new New());
+
+        assertThat(Prepared.OPEN).hasToString("Offen");
+        assertThat(log).containsOnlyOnce("Prepared is stored by its toString()");
     }
 
     @Test
