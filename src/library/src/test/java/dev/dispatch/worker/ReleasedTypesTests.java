@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Programs that were written against the released types still compile and link. bd7e38c7 and 962c71c0 have the types of
- * 5596eab3.
+ * 5596eab3, and 9ad7f5fa has the types of 5d735c8a.
  */
 @ParameterizedClass
 @ValueSource(strings = {"35a3e0a", "732c7881", "5596eab3", "5d735c8a"})

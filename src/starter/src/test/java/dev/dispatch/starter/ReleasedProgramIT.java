@@ -112,8 +112,17 @@ class ReleasedProgramIT {
 
     @Test
     void programOf5d735c8aContinuesFromTheLatestRelease() throws Exception {
+        assertPostContinuesFrom(Builds.latestCompatibleStarter(folder));
+    }
+
+    @Test
+    @Nightly
+    void compiledProgramOf5d735c8aContinuesAfterAFullStop() throws Exception {
+        assertPostContinuesFrom(Builds.starter(POST.commit(), folder));
+    }
+
+    private void assertPostContinuesFrom(Path released) throws IOException, InterruptedException {
         String database = PostgresqlServer.shared().createDatabase();
-        Path released = Builds.latestCompatibleStarter(folder);
         compile(POST, released);
         String outcomes = "[Ada delivered, Bob returned after a failure, Cy gave up, Dee terminated]";
 

@@ -44,7 +44,8 @@ class ReleasedSettingsTests {
                 "/released/35a3e0a/settings.txt",
                 "/released/732c7881/settings.txt",
                 "/released/5596eab3/settings.txt",
-                "/released/bd7e38c7/settings.txt"
+                "/released/bd7e38c7/settings.txt",
+                "/released/9ad7f5fa/settings.txt"
             },
             delimiter = '|',
             numLinesToSkip = 1)
@@ -79,7 +80,7 @@ class ReleasedSettingsTests {
             case "dispatch.web.path" -> assertThat(webSetting(context, "path")).isEqualTo(expected);
             case "dispatch.web.trace-url" ->
                 assertThat(webSetting(context, "traceUrl")).isEqualTo(expected);
-            case "dispatch.web.role", "dispatch.web.local" ->
+            case "dispatch.web.role", "dispatch.web.read-only-role", "dispatch.web.authority", "dispatch.web.local" ->
                 assertField(
                         Objects.requireNonNull(ReflectionTestUtils.<Object>invokeMethod(
                                 WorkersWebConfiguration.class,

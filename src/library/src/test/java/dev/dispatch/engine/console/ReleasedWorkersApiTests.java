@@ -1,6 +1,7 @@
 package dev.dispatch.engine.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.DeviceApplication;
@@ -12,6 +13,7 @@ import dev.dispatch.engine.boot.Wallets.Deposit;
 import dev.dispatch.engine.boot.Wallets.Wallet;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.MessageFailedException;
 import dev.dispatch.worker.Workers;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -46,7 +48,7 @@ import tools.jackson.databind.json.JsonMapper;
 class ReleasedWorkersApiTests {
     /** The oldest comes last, because its requests terminate the workers. */
     private static final List<String> VERSIONS =
-            List.of("5d735c8a", "962c71c0", "bd7e38c7", "5596eab3", "732c7881", "35a3e0a");
+            List.of("9ad7f5fa", "5d735c8a", "962c71c0", "bd7e38c7", "5596eab3", "732c7881", "35a3e0a");
 
     private final int port = FreePorts.first();
     private final Path store;
@@ -114,6 +116,16 @@ class ReleasedWorkersApiTests {
             assertThat(answer("GET /dispatch/api/workers/wallets/Receiving")).contains(".receiving: string");
             assertThat(answer("GET /dispatch/api/workers/recurring/audit")).contains(".lastFailure: object");
         });
+    }
+
+    @BeforeAll
+    void failACall() {
+        Workers<Wallet> wallets = DeviceApplication.workers(application, "wallets");
+        wallets.enlist("Called", Wallet.EMPTY);
+        assertThatThrownBy(() -> wallets.call("Called", new Deposit("flaky", 6)))
+                .isInstanceOf(MessageFailedException.class);
+        await().untilAsserted(() ->
+                assertThat(answer("GET /dispatch/api/kinds/wallets")).contains(".failedCalls[]: object"));
     }
 
     /** The second instance only calls, so no worker moves. */

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -122,6 +123,42 @@ class ReleasedWorkersTests {
         assertAccountsOpenWhole(TestDatabase.POSTGRESQL, "5d735c8a/workers", (api, sql) -> {});
     }
 
+    @Test
+    void storeOf9ad7f5faOpensWholeWithItsMessagesKeysAndJob() throws IOException {
+        assertAccountsOpenWhole(TestDatabase.POSTGRESQL, "9ad7f5fa/workers", (api, sql) -> {});
+    }
+
+    /** The script has the row that 9ad7f5fa added to its store when a user paused the kind. */
+    @Test
+    void kindThat9ad7f5faPausedWaitsUntilItIsResumed() throws IOException {
+        String url = restore(TestDatabase.POSTGRESQL, "9ad7f5fa/workers");
+        PostgresqlServer.execute(url, Files.readString(RELEASED.resolve("9ad7f5fa/pause.postgresql.sql")));
+
+        try (HikariDataSource pool = ItemApplication.pool(url);
+                ConfigurableApplicationContext instance = startAccounts(pool)) {
+            MockMvcTester api = MockMvcTester.from((WebApplicationContext) instance);
+            Workers<Account> accounts = accounts(instance);
+
+            accounts.send("a2", new Deposit("second", 50));
+            await().during(Duration.ofSeconds(1))
+                    .untilAsserted(() ->
+                            assertThat(accounts.find("a2").map(Status::state)).contains(new Account(100)));
+            assertThat(api.get().uri("/dispatch/api/pauses"))
+                    .bodyJson()
+                    .isLenientlyEqualTo(read("9ad7f5fa/pause.postgresql.json").toString());
+
+            assertThat(api.post()
+                            .uri("/dispatch/api/kinds/accounts/resume")
+                            .contentType(MediaType.APPLICATION_JSON)
+                            .content("{}"))
+                    .hasStatusOk();
+            await().untilAsserted(() ->
+                    assertThat(accounts.find("a2").map(Status::state)).contains(new Account(150)));
+            assertThat(new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_cluster", String.class))
+                    .containsExactly("mail");
+        }
+    }
+
     /**
      * The account "gone" was terminated while the lookup of keys failed. So its two waiting deposits have the status
      * {@code UNCHECKED}. The key "first" is a repeat, and the key "second" is new.
@@ -150,15 +187,9 @@ class ReleasedWorkersTests {
         JsonNode before = read(store + "." + name(database) + ".json");
 
         try (HikariDataSource pool = ItemApplication.pool(restore(database, store));
-                ConfigurableApplicationContext instance = ItemApplication.on(pool)
-                        .sources(ReleasedAccounts.class)
-                        .run(
-                                "--dispatch.instance-name=first",
-                                "--dispatch.cluster.name=mail",
-                                "--dispatch.workers.accounts.keep-keys=36500d")) {
+                ConfigurableApplicationContext instance = startAccounts(pool)) {
             MockMvcTester api = MockMvcTester.from((WebApplicationContext) instance);
-            @SuppressWarnings("unchecked") // the name of the bean says its kind
-            Workers<Account> accounts = instance.getBean("accountsWorkers", Workers.class);
+            Workers<Account> accounts = accounts(instance);
 
             firstChecks.accept(api, new JdbcTemplate(pool));
             assertListed(api, "/dispatch/api/workers/accounts" + LISTING, before.required("workers"));
@@ -172,6 +203,20 @@ class ReleasedWorkersTests {
             ((ObjectNode) before.requiredAt("/jobs/0")).remove("runningSince");
             assertListed(api, "/dispatch/api/workers/recurring", before.required("jobs"));
         }
+    }
+
+    private static ConfigurableApplicationContext startAccounts(HikariDataSource pool) {
+        return ItemApplication.on(pool)
+                .sources(ReleasedAccounts.class)
+                .run(
+                        "--dispatch.instance-name=first",
+                        "--dispatch.cluster.name=mail",
+                        "--dispatch.workers.accounts.keep-keys=36500d");
+    }
+
+    @SuppressWarnings("unchecked") // the name of the bean says its kind
+    private static Workers<Account> accounts(ConfigurableApplicationContext instance) {
+        return instance.getBean("accountsWorkers", Workers.class);
     }
 
     /** Asserts the entries of a list and their order. An entry may have new fields. */
