@@ -31,6 +31,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -40,7 +41,8 @@ import org.springframework.transaction.annotation.Transactional;
 /**
  * Measures what a burst of turns does to the application's own queries, with default settings on PostgreSQL. The arguments are the number of
  * workers and the steps of a turn, for one kind or two: {@code 1000 tx:500}, or {@code 300 http:1000,query:500 3000 query:1,http:1000}. The
- * numbers are milliseconds; {@code raw} is a query without Spring.
+ * numbers are milliseconds; {@code raw} is a query without Spring, and {@code async} is one on another thread. With a
+ * last argument such as {@code 8}, the application holds that many of its ten connections throughout.
  */
 public final class MeasurePool {
     private MeasurePool() {}
@@ -92,6 +94,9 @@ public final class MeasurePool {
             switch (step) {
                 case "tx" -> transactions.run(() -> jdbc.execute(sql));
                 case "query" -> jdbc.execute(sql);
+                case "async" ->
+                    CompletableFuture.runAsync(() -> jdbc.execute(sql), new SimpleAsyncTaskExecutor())
+                            .join();
                 case "http" -> pause(millis);
                 case "raw" -> {
                     try (Connection connection =
@@ -100,7 +105,7 @@ public final class MeasurePool {
                         statement.execute(sql);
                     }
                 }
-                default -> throw new IllegalArgumentException("A step is tx, query, raw or http, not " + step);
+                default -> throw new IllegalArgumentException("A step is tx, query, async, raw or http, not " + step);
             }
         }
     }
@@ -160,6 +165,10 @@ public final class MeasurePool {
         List<Load> loads = kinds.stream()
                 .map(kind -> application.getBean(kind, Load.class))
                 .toList();
+        int held = arguments.length % 2 == 0 ? 0 : Integer.parseInt(arguments[arguments.length - 1]);
+        for (int count = 0; count < held; count++) {
+            pool.getConnection(); // closed with the pool
+        }
         // Requests come whether or not the last one has its answer
         List<Long> queries = new CopyOnWriteArrayList<>();
         ExecutorService requests = Executors.newCachedThreadPool();
@@ -193,8 +202,9 @@ public final class MeasurePool {
 
         queries.sort(null);
         System.out.printf(
-                "The application's query: p50 %d ms, p99 %d ms, longest %d ms. The store: at most %d ms behind%n",
+                "The application's query: p50 %d ms, p90 %d ms, p99 %d ms, longest %d ms. The store: at most %d ms behind%n",
                 millis(queries.get(queries.size() / 2)),
+                millis(queries.get(queries.size() * 9 / 10)),
                 millis(queries.get(queries.size() * 99 / 100)),
                 millis(queries.get(queries.size() - 1)),
                 millis(lag));

@@ -38,7 +38,6 @@ final class KindLanes {
 
     private synchronized PoolGate.Lane calls() {
         if (calls == null) {
-            // A call is part of a request of the application, so even the first one may borrow from that share
             calls = gate.newLane(kind, turns, true);
         }
         return calls;

@@ -21,9 +21,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>The last connection of the share is reserved for a lane that holds none.
  * </ol>
  *
- * <p>The application's fifth has two exceptions. Turns may always hold a quarter of the pool, so that a busy
- * application cannot stop them. And slow lanes can take the reserve too, so a quick lane that holds no connection may
- * borrow one, if that leaves the application another one. Thread-safe.
+ * <p>The application's fifth has two exceptions. One turn for every four connections may always be inside, so that a
+ * busy application cannot stop the turns. And slow lanes can take the reserve too, so a quick lane with no turn inside
+ * may borrow one connection, if that leaves the application another one.
+ *
+ * <p>The exceptions count the turns inside, rather than their connections. A turn that has returned its connection may
+ * take another one, which the gate cannot delay, and on another thread not even attribute. Thread-safe.
  *
  * <p>A lone busy lane leaves the reserve idle, because lending it would let slow lanes starve quick ones. Compare
  * {@code bin/measure pool-sweep} and {@code bin/measure pool-mix CHECKS COLD} before and after you change this rule.
@@ -41,13 +44,16 @@ public final class PoolGate {
 
         private final String kind;
         private final Set<Thread> turns;
+        private final boolean hasCalls;
         private final PoolUsage.Account account;
         private volatile @Nullable Thread head;
 
-        private Lane(String kind, Set<Thread> turns, boolean isQuick) {
+        private Lane(String kind, Set<Thread> turns, boolean hasCalls) {
             this.kind = kind;
             this.turns = turns;
-            this.account = new PoolUsage.Account(isQuick);
+            this.hasCalls = hasCalls;
+            // A call is part of a request of the application, so even the first one may borrow from that share
+            this.account = new PoolUsage.Account(hasCalls);
         }
 
         /** How many turns wait in this lane. */
@@ -99,7 +105,7 @@ public final class PoolGate {
         this.callers = new PoolCallers(pool, this::hasWaitingTurn, clock);
     }
 
-    /** How many turns may hold or await a connection even if the pool is full. */
+    /** How many turns may be inside even if the pool is full. */
     int guaranteedTurns() {
         return Math.max(1, pool.size().getAsInt() / 4);
     }
@@ -108,10 +114,10 @@ public final class PoolGate {
      * Adds a permanent lane.
      *
      * @param turns a view of the threads that run turns of the kind
-     * @param isQuick what to assume until a turn has ended
+     * @param hasCalls whether callers wait for the turns of this lane
      */
-    Lane newLane(String kind, Set<Thread> turns, boolean isQuick) {
-        Lane lane = new Lane(kind, turns, isQuick);
+    Lane newLane(String kind, Set<Thread> turns, boolean hasCalls) {
+        Lane lane = new Lane(kind, turns, hasCalls);
         lanes.add(lane);
         return lane;
     }
@@ -154,13 +160,16 @@ public final class PoolGate {
 
     /** {@code used} counts all connections in use, and {@code held} only those of turns. */
     private boolean hasRoom(Lane lane, int used, int held) {
-        if (held < guaranteedTurns()) {
+        boolean hasTurnInside = lane.account.hasTurnInside();
+        // Long turns without a connection must not use up the guarantee while the application itself waits for a call
+        boolean isFirstCall = lane.hasCalls && !hasTurnInside;
+        if (held < guaranteedTurns() && (isFirstCall || usage.inside() < guaranteedTurns())) {
             return true;
         }
         int size = pool.size().getAsInt();
         int share = Math.max(1, size - Math.max(1, size / 5));
-        if (lane.account.holdsAny()) {
-            int reserve = lanes.size() > 1 ? 1 : 0;
+        if (hasTurnInside) {
+            int reserve = lanes.size() > 1 && lane.account.holdsAny() ? 1 : 0;
             return used < share - reserve;
         }
         int borrowable = lane.account.isQuick() && size - share > 1 ? 1 : 0;

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain ApplicationPool.Tracker tracker} only tells who holds them. So a missing event, such as for a broken
  * connection, misleads about one turn, and only until that turn ends.
  *
- * <p>A turn is a <em>holder</em> while it has a connection, or is on its way from the gate to one. A turn that enters
- * before the tracker is installed is <em>untracked</em>, and is assumed to hold a connection until it ends.
+ * <p>A turn is <em>inside</em> from the gate until its end. It is a <em>holder</em> while it has a connection, or is on
+ * its way from the gate to one. A turn that enters before the tracker is installed is <em>untracked</em>, and is
+ * assumed to hold a connection until it ends.
  *
  * <p>Thread-safe, but the gate must admit one turn at a time. This class never calls the pool while it holds its own
  * lock. That could deadlock, because the tracker calls this class from inside the pool, and a proxy for a refreshable
@@ -35,6 +36,7 @@ final class PoolUsage {
     /** The usage of one lane. Changes only under the lock of the {@link PoolUsage}. */
     static final class Account {
         private final AtomicInteger holders = new AtomicInteger();
+        private final AtomicInteger inside = new AtomicInteger();
         private volatile boolean isQuick;
         private volatile long returnedAt;
         private volatile long lastHoldMillis;
@@ -46,6 +48,10 @@ final class PoolUsage {
 
         boolean holdsAny() {
             return holders.get() > 0;
+        }
+
+        boolean hasTurnInside() {
+            return inside.get() > 0;
         }
 
         boolean isQuick() {
@@ -103,9 +109,16 @@ final class PoolUsage {
     /** The connections in use, plus those that the arriving turns will take. */
     private int expectedUse;
 
+    private int inside;
+
     PoolUsage(ApplicationPool pool, InstantSource clock) {
         this.pool = pool;
         this.clock = clock;
+    }
+
+    /** How many turns of all lanes are inside. */
+    synchronized int inside() {
+        return inside;
     }
 
     /** How many turns may be holders. */
@@ -166,6 +179,8 @@ final class PoolUsage {
             arriving.add(pass);
             setHolding(pass, true);
             expectedUse++;
+            inside++;
+            account.inside.incrementAndGet();
         }
         return pass;
     }
@@ -188,6 +203,8 @@ final class PoolUsage {
 
     private synchronized void onEnd(Pass pass) {
         onChange(pass, -pass.connections);
+        inside--;
+        pass.account.inside.decrementAndGet();
         pass.account.isQuick = pass.heldMillis < QUICK_MILLIS;
     }
 

@@ -49,8 +49,8 @@ final class CountingPool implements ApplicationPool.Tracker, InstantSource {
         this.size = size;
     }
 
-    PoolGate.Lane newLane(boolean isQuick) {
-        return gate.newLane("", Set.of(), isQuick);
+    PoolGate.Lane newLane(boolean hasCalls) {
+        return gate.newLane("", Set.of(), hasCalls);
     }
 
     @Nullable

@@ -140,6 +140,32 @@ class PoolGateTests {
     }
 
     @Test
+    void turnsThatMayNeedASecondConnectionUseUpThatQuarter() {
+        pool.active = 8;
+        pool.install();
+
+        Turn first = enter(imports).takeConnection().returnConnection();
+        enter(imports).takeConnection().returnConnection();
+        assertThat(pool.tryEnter(imports)).isNull();
+
+        first.end();
+        assertThat(pool.tryEnter(imports)).isNotNull();
+    }
+
+    @Test
+    void longTurnsWithoutAConnectionDoNotKeepACallFromAFullPool() {
+        pool.install();
+        for (int turn = 0; turn < 100; turn++) {
+            enter(imports).takeConnection().returnConnection();
+        }
+        pool.active = 10;
+        PoolGate.Lane calls = pool.newLane(true);
+
+        assertThat(pool.tryEnter(calls)).isNotNull();
+        assertThat(pool.tryEnter(calls)).isNull();
+    }
+
+    @Test
     void manyLanesLeaveAConnectionForANestedTransaction() {
         pool.active = 2;
 

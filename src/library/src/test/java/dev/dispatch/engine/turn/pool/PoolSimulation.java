@@ -5,9 +5,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs turns and requests on a {@link CountingPool}, in steps of a millisecond. There is no {@link PoolLimit} and no
@@ -23,16 +25,30 @@ final class PoolSimulation {
      * @param intervalMillis the mean time between two bursts; 0 for an endless backlog
      * @param burst how many turns are due together
      * @param slowEvery only one in so many turns holds its connection for {@code holdMillis}; the others are brief
+     * @param second the connection that a turn takes after its rest; null if it ends then
      */
-    record Load(int holdMillis, int restMillis, int intervalMillis, int burst, int slowEvery) {
+    record Load(
+            int holdMillis,
+            int restMillis,
+            int intervalMillis,
+            int burst,
+            int slowEvery,
+            @Nullable Second second) {
         static Load backlog(int holdMillis, int restMillis) {
-            return new Load(holdMillis, restMillis, 0, 1, 1);
+            return new Load(holdMillis, restMillis, 0, 1, 1, null);
         }
 
         static Load every(int intervalMillis, int burst, int holdMillis) {
-            return new Load(holdMillis, 0, intervalMillis, burst, 1);
+            return new Load(holdMillis, 0, intervalMillis, burst, 1, null);
+        }
+
+        Load then(Second next) {
+            return new Load(holdMillis, restMillis, intervalMillis, burst, slowEvery, next);
         }
     }
+
+    /** A connection that does not pass the gate. On another thread, it looks like one of the application. */
+    record Second(int holdMillis, boolean isOnAnotherThread) {}
 
     private record Event(long at, Runnable action) {}
 
@@ -80,8 +96,7 @@ final class PoolSimulation {
             if (++begun % load.burst() == 0) {
                 dueAt += load.burst() > 1 ? load.intervalMillis() : arrivals.nextInt(2 * load.intervalMillis() + 1);
             }
-            queued.add(() -> connect(turn, pool.now - wasDueAt));
-            pool.waiting++;
+            enqueue(() -> connect(turn, pool.now - wasDueAt));
             updateWaiting();
             return true;
         }
@@ -94,11 +109,34 @@ final class PoolSimulation {
             after(random.nextInt(load.slowEvery()) == 0 ? load.holdMillis() : BRIEF_MILLIS, () -> {
                 turn.returnConnection();
                 holding--;
-                after(load.restMillis(), () -> {
-                    inside--;
-                    turn.end();
+                Second second = load.second();
+                if (second == null) {
+                    after(load.restMillis(), () -> end(turn));
+                } else if (load.restMillis() == 0) {
+                    connectAgain(turn, second);
+                } else {
+                    after(load.restMillis(), () -> connectAgain(turn, second));
+                }
+            });
+        }
+
+        private void connectAgain(CountingPool.Turn turn, Second second) {
+            Runnable take = second.isOnAnotherThread() ? () -> pool.active++ : turn::takeConnection;
+            Runnable giveBack = second.isOnAnotherThread() ? () -> pool.active-- : turn::returnConnection;
+            enqueue(() -> {
+                take.run();
+                holding++;
+                after(second.holdMillis(), () -> {
+                    giveBack.run();
+                    holding--;
+                    end(turn);
                 });
             });
+        }
+
+        private void end(CountingPool.Turn turn) {
+            inside--;
+            turn.end();
         }
     }
 
@@ -106,6 +144,7 @@ final class PoolSimulation {
     private final Queue<Event> events = new PriorityQueue<>(Comparator.comparingLong(Event::at));
     private final Queue<Runnable> queued = new ArrayDeque<>();
     private final List<Turns> started = new ArrayList<>();
+    private final LongSummaryStatistics requestWaits = new LongSummaryStatistics();
     private final CountingPool pool;
     private long measuredSince;
     private int mostHeld;
@@ -121,14 +160,30 @@ final class PoolSimulation {
         return turns;
     }
 
-    /** Starts requests of the application, which do not pass the gate. They need 40 % of the pool. */
-    void startRequests() {
-        queued.add(() -> {
+    /** Starts about a hundred requests a second, which belong to the application, and do not pass the gate. */
+    void startRequests(int holdMillis) {
+        long since = pool.now;
+        enqueue(() -> {
+            requestWaits.accept(pool.now - since);
             pool.active++;
-            after(4 * pool.size, () -> pool.active--);
+            after(holdMillis, () -> pool.active--);
         });
+        after(random.nextInt(21), () -> startRequests(holdMillis));
+    }
+
+    /** Lets the application keep connections for ever. */
+    void hold(int connections) {
+        pool.active += connections;
+    }
+
+    private void enqueue(Runnable connect) {
+        queued.add(connect);
         pool.waiting++;
-        after(random.nextInt(21), this::startRequests);
+    }
+
+    /** The mean time for which requests have waited for a connection, from the start. */
+    double meanRequestWaitMillis() {
+        return requestWaits.getAverage();
     }
 
     /** The most connections that turns have held at once. */
