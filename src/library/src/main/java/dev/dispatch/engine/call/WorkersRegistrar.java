@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.toList;
 
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.engine.state.TypeCheck;
 import dev.dispatch.engine.turn.TurnObserver;
 import dev.dispatch.engine.turn.TurnRollbackInterceptor;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -59,7 +60,7 @@ public record WorkersRegistrar(
         List<WorkerBean> workers = WorkerBean.findAll(beans);
         List<RecurringMethod> jobs = RecurringMethod.findAll(beans);
         List<String> kinds = new ArrayList<>();
-        DeferredTypeCheck types = new DeferredTypeCheck();
+        TypeCheck types = new TypeCheck();
         for (WorkerBean bean : workers) {
             kinds.add(bean.kind());
             registerWorkers(registry, bean.kind(), bean.state(), true, () -> kind(beans, bean, types));
@@ -80,8 +81,7 @@ public record WorkersRegistrar(
                     () -> beans.getBean(JobRegistry.class).toKind(kind, observer(beans, kind), InstantSource.system()));
         }
         checkKinds.accept(kinds);
-        // The dot keeps these names apart from those that a component scan gives to the application's beans
-        register(registry, "dispatch.typeCheck", new RootBeanDefinition(DeferredTypeCheck.class, () -> types));
+        // The dot keeps this name apart from those that a component scan gives to the application's beans
         register(
                 registry,
                 "dispatch.giveUpCheck",
@@ -140,17 +140,18 @@ public record WorkersRegistrar(
     }
 
     @SuppressWarnings("unchecked") // the bean has declared its type
-    private static <S> WorkerKind<S> kind(BeanFactory beans, WorkerBean bean, DeferredTypeCheck types) {
+    private static <S> WorkerKind<S> kind(BeanFactory beans, WorkerBean bean, TypeCheck types) {
         String kind = bean.kind();
         JsonMapper mapper = beans.getBeanProvider(JsonMapper.class)
                 .getIfUnique(() -> JsonMapper.builder().findAndAddModules().build());
         JavaType state = WorkerBean.typeArgument(mapper, bean.type(), Worker.class, 0);
         MessageCodec messages = ReceiverTypes.messagesOf(mapper, bean.type(), kind);
-        types.add(mapper, state, messages);
+        StateCodec<S> states = new StateCodec<>(mapper, state);
+        types.warnAbout(mapper, state, messages);
         return new WorkerKind<S>(
                         kind,
                         SingletonSupplier.of(() -> (Worker<S>) beans.getBean(bean.name(), Worker.class)),
-                        new StateCodec<>(mapper, state),
+                        states,
                         bean.settings(beans),
                         observer(beans, kind))
                 .withMessages(messages);

@@ -1,9 +1,7 @@
 package dev.dispatch.engine.state;
 
 import dev.dispatch.worker.Workers;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,35 +15,22 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>The check never refuses a type, because the application may never store such a value. It logs each finding
  * once, also if kinds share a type. Thread-safe.
+ *
+ * <p>The check skips the subtypes of a polymorphic type. It would have to initialize their enums, which may need
+ * something that the application sets later. A class whose initialization has failed once stays unusable.
  */
 public final class TypeCheck {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final Set<String> logged = new HashSet<>();
-    private final List<TypeInspector> unfinished = new ArrayList<>();
 
-    /** Checks the types of a kind, and the types of their fields at any depth. */
-    public synchronized void warnAboutDeclaredTypes(
-            JsonMapper mapper, JavaType state, @Nullable MessageCodec messages) {
+    /** Checks the types of a kind, and the declared types of their fields at any depth. */
+    public synchronized void warnAbout(JsonMapper mapper, JavaType state, @Nullable MessageCodec messages) {
         TypeInspector inspector = new TypeInspector(mapper);
         inspector.visit(state);
         if (messages != null) {
             messages.types().forEach(inspector::visit);
         }
-        logNewFindings(inspector);
-        unfinished.add(inspector);
-    }
-
-    /** Checks the subtypes of the polymorphic types that {@link #warnAboutDeclaredTypes} has met. */
-    public synchronized void warnAboutSubtypes() {
-        for (TypeInspector inspector : unfinished) {
-            inspector.visitSubtypes();
-            logNewFindings(inspector);
-        }
-        unfinished.clear();
-    }
-
-    private void logNewFindings(TypeInspector inspector) {
         inspector.findings().stream().filter(logged::add).forEach(finding -> log.warn("{}", finding));
     }
 }

@@ -5,13 +5,9 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.dispatch.engine.state.ComparedFields.ComparedField;
 import dev.dispatch.worker.Workers;
 import java.io.Writer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -50,14 +46,10 @@ import tools.jackson.databind.ser.std.ToEmptyObjectSerializer;
  * application has its own serializer. It creates no instance of a type.
  */
 final class TypeInspector {
-    /** A generic class can contain ever new variants of itself, such as an {@code Expr<T>} with an {@code Expr<List<T>>}. */
-    private static final int MAX_VARIANTS = 100;
-
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final ComparedFields fields = new ComparedFields();
-    private final Map<Class<?>, Set<JavaType>> visited = new HashMap<>();
-    private final Queue<JavaType> subtypes = new ArrayDeque<>();
+    private final Set<JavaType> visited = new HashSet<>();
     private final Set<String> findings = new TreeSet<>();
     private final JsonMapper mapper;
     private final Remedies remedies;
@@ -82,11 +74,9 @@ final class TypeInspector {
         return findings;
     }
 
-    /** Leaves the subtypes of polymorphic types to {@link #visitSubtypes}. Never throws. */
+    /** Never throws. */
     void visit(JavaType type) {
-        Set<JavaType> variants = visited.computeIfAbsent(type.getRawClass(), any -> new HashSet<>());
-        boolean isOfJdk = type.isPrimitive() || type.getRawClass().getName().startsWith("java.");
-        if ((!isOfJdk && variants.size() >= MAX_VARIANTS) || !variants.add(type)) {
+        if (!visited.add(type)) {
             return;
         }
         try {
@@ -95,19 +85,12 @@ final class TypeInspector {
                         .filter(JavaType::isEnumType)
                         .forEach(this::visit);
                 visit(type.getContentType());
-            } else if (!isOfJdk) {
+            } else if (!type.isPrimitive() && !type.getRawClass().getName().startsWith("java.")) {
                 inspect(type);
             }
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             // Jackson overflows the stack on a generic type that nests without end
             log.debug("Cannot check the type {}; its values are still checked", type, e);
-        }
-    }
-
-    /** Visits the subtypes of the visited types, at any depth. Never throws. */
-    void visitSubtypes() {
-        while (!subtypes.isEmpty()) {
-            visit(subtypes.remove());
         }
     }
 
@@ -124,8 +107,7 @@ final class TypeInspector {
             addUnreadable(e.getType().getRawClass(), remedies.forDefinition(e));
             return;
         }
-        boolean isPolymorphic = reading.findTypeDeserializer(type) != null;
-        if (reader instanceof AbstractDeserializer && !isPolymorphic) {
+        if (reader instanceof AbstractDeserializer && reading.findTypeDeserializer(type) == null) {
             addUnreadable(raw, remedies.forClass(raw));
             return;
         }
@@ -141,12 +123,6 @@ final class TypeInspector {
             inspectEnum(annotated, reader instanceof EnumDeserializer);
         }
         inspectAnnotations(annotated, raw.getName());
-        if (isPolymorphic) {
-            writing.getConfig()
-                    .getSubtypeResolver()
-                    .collectAndResolveSubtypesByClass(writing.getConfig(), annotated)
-                    .forEach(subtype -> subtypes.add(writing.constructSpecializedType(type, subtype.getType())));
-        }
     }
 
     private static boolean readsObjects(ValueInstantiator creator) {

@@ -44,7 +44,6 @@ final class Codecs {
     static Set<String> findings(JsonMapper mapper, Class<?> type) {
         TypeInspector inspector = new TypeInspector(mapper);
         inspector.visit(mapper.constructType(type));
-        inspector.visitSubtypes();
         return inspector.findings();
     }
 

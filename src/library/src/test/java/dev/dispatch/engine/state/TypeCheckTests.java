@@ -33,15 +33,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.context.ApplicationListener;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.annotation.JsonDeserialize;
@@ -99,24 +96,9 @@ class TypeCheckTests {
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
     sealed interface Step {}
 
-    record First() implements Step {}
+    record Staged(Stage stage) implements Step {}
 
-    record Second(Stage stage, List<Step> next) implements Step {}
-
-    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
-    sealed interface Endless<T> {}
-
-    record Nested<T>(Endless<List<T>> inner, Stage stage) implements Endless<T> {}
-
-    /** Jackson itself cannot build a deserializer for it. */
-    record Expression<T>(Expression<List<T>> inner) {}
-
-    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
-    sealed interface Formula {}
-
-    record NeverStored(Expression<String> expression) implements Formula {}
-
-    record Constant(Stage stage) implements Formula {}
+    record Steps(List<Step> all) {}
 
     static final class Unwrapping {
         @JsonUnwrapped
@@ -139,9 +121,6 @@ class TypeCheckTests {
                 Keys.class,
                 Deep.class,
                 Boxed.class,
-                Step.class,
-                Endless.class,
-                Formula.class,
                 Unwrapping.class,
                 Declared.class
             })
@@ -150,6 +129,12 @@ class TypeCheckTests {
                 .singleElement()
                 .asString()
                 .contains(LABEL, "@JsonProperty(\"Not \\\"paid\\\" yet\") OPEN");
+    }
+
+    @Test
+    void subtypesAreNotChecked() {
+        assertThat(findings(Step.class)).isEmpty();
+        assertThat(findings(Steps.class)).isEmpty();
     }
 
     enum StageMixIn {
@@ -359,164 +344,27 @@ class TypeCheckTests {
     }
 
     @Test
-    void applicationKeepsBeansThatAreNamedLikeTheChecks() {
+    void applicationKeepsABeanThatIsNamedLikeACheck() {
         new ApplicationContextRunner()
                 .withUserConfiguration(Application.class)
-                .withBean("dispatchTypeCheck", String.class, () -> "types")
                 .withBean("dispatchGiveUpCheck", String.class, () -> "give-ups")
-                .run(context -> assertThat(context.getBeansOfType(String.class)).containsValues("types", "give-ups"));
-    }
-
-    /** Like a static holder of the application context. */
-    record Texts(Workers<Ticket> createdFirst) implements InitializingBean {
-        static volatile Optional<String> open = Optional.empty();
-
-        @Override
-        public void afterPropertiesSet() {
-            open = Optional.of("Offen");
-        }
-    }
-
-    enum Translated {
-        OPEN(Texts.open.orElseThrow());
-
-        private final String label;
-
-        Translated(String label) {
-            this.label = label;
-        }
-
-        @Override
-        public String toString() {
-            return label;
-        }
-    }
-
-    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
-    sealed interface Ticket {}
-
-    record Assigned(Translated status) implements Ticket {}
-
-    static class Tickets implements Worker<Ticket> {
-        @Override
-        public Ticket turn(Ticket state, Turn turn) {
-            return state;
-        }
-    }
-
-    @AutoConfigureTestWorkers(Tickets.class)
-    static class TicketApplication {}
-
-    /** A class whose initializer has failed once stays unusable. */
-    @Test
-    void enumThatNeedsABeanIsNotInitializedBeforeThatBean(CapturedOutput log) {
-        new ApplicationContextRunner()
-                .withUserConfiguration(TicketApplication.class)
-                .withBean(Texts.class)
-                .run(context -> assertThat(context).hasNotFailed());
-
-        assertThat(Translated.OPEN).hasToString("Offen");
-        assertThat(log).contains("Translated is stored by its toString()");
-    }
-
-    enum Loaded {
-        OPEN(Loader.open.orElseThrow());
-
-        private final String label;
-
-        Loaded(String label) {
-            this.label = label;
-        }
-
-        @Override
-        public String toString() {
-            return label;
-        }
-    }
-
-    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
-    sealed interface Claim {}
-
-    record Filed(Loaded status) implements Claim {}
-
-    static class Claims implements Worker<Claim> {
-        @Override
-        public Claim turn(Claim state, Turn turn) {
-            return state;
-        }
-    }
-
-    /** Loads the texts in the last step of the start, after all runners. */
-    @AutoConfigureTestWorkers(Claims.class)
-    static class Loader implements ApplicationListener<ApplicationReadyEvent> {
-        static volatile Optional<String> open = Optional.empty();
-
-        @Override
-        public void onApplicationEvent(ApplicationReadyEvent event) {
-            open = Optional.of("Offen");
-        }
-    }
-
-    @Test
-    void enumInASubtypeIsNotInitializedBeforeTheApplicationIsReady(CapturedOutput log) {
-        // Spring calls a lazy listener after all others
-        withoutWeb(Loader.class).lazyInitialization(true).run().close();
-
-        assertThat(Loaded.OPEN).hasToString("Offen");
-        assertThat(log).containsOnlyOnce("Loaded is stored by its toString()");
+                .run(context -> assertThat(context.getBeansOfType(String.class)).containsValue("give-ups"));
     }
 
     /** A runner may never return. */
     @Test
-    void declaredTypesAreCheckedBeforeTheRunners(CapturedOutput log) {
+    void typesAreCheckedBeforeTheRunners(CapturedOutput log) {
         StringBuilder before = new StringBuilder();
         ApplicationRunner runner = arguments -> before.append(log.getAll());
 
-        withoutWeb(Application.class)
+        new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.NONE)
+                .properties("logging.level.dev.dispatch.worker.Workers=warn")
                 .initializers(context -> context.getBeanFactory().registerSingleton("runner", runner))
                 .run()
                 .close();
 
         assertThat(before).contains(LABEL, FLAG);
-    }
-
-    private static SpringApplicationBuilder withoutWeb(Class<?> application) {
-        return new SpringApplicationBuilder(application)
-                .web(WebApplicationType.NONE)
-                .properties("logging.level.dev.dispatch.worker.Workers=warn");
-    }
-
-    enum Prepared {
-        OPEN;
-
-        private final String label = Fixture.open.orElseThrow();
-
-        @Override
-        public String toString() {
-            return label;
-        }
-    }
-
-    static class Fixture {
-        static volatile Optional<String> open = Optional.empty();
-    }
-
-    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
-    sealed interface Case {}
-
-    record New() implements Case {}
-
-    record Opened(Prepared status) implements Case {}
-
-    @Test
-    void unitTestChecksSubtypesAtItsFirstChange(CapturedOutput log) {
-        TestWorkers<Case> cases = new TestWorkers<>((state, turn) -> state, Case.class, Instant.EPOCH);
-        Fixture.open = Optional.of("Offen");
-
-        cases.enlist("1", new New());
-
-        assertThat(Prepared.OPEN).hasToString("Offen");
-        assertThat(log).containsOnlyOnce("Prepared is stored by its toString()");
     }
 
     @Test

@@ -54,7 +54,6 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
     private final Map<String, WorkerSnapshot> ends = new HashMap<>();
     private WorkerKind<S> kind;
     private WorkerRoster roster = new WorkerRoster();
-    private Runnable onFirstChange = () -> {};
     private long nextToken = 1;
     private boolean needsExchange;
     private boolean isTakingTurns;
@@ -93,14 +92,10 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
         JavaType type = mapper.constructType(state);
         MessageCodec messages = ReceiverTypes.messagesOf(
                 mapper, ResolvableType.forInstance(worker), worker.getClass().getName());
-        TypeCheck types = new TypeCheck();
-        types.warnAboutDeclaredTypes(mapper, type, messages);
         WorkerKind<S> kind =
                 new WorkerKind<S>(name, () -> worker, new StateCodec<>(mapper, type), defaults).withMessages(messages);
-        ManualRoster<S> roster = new ManualRoster<>(kind, clock, (any, key, news) -> {});
-        // The check of subtypes initializes further enums, which may need something that the test has not set yet
-        roster.onFirstChange = types::warnAboutSubtypes;
-        return roster;
+        new TypeCheck().warnAbout(mapper, type, messages);
+        return new ManualRoster<>(kind, clock, (any, key, news) -> {});
     }
 
     public WorkerKind<S> kind() {
@@ -221,8 +216,6 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
 
     @Override
     public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
-        onFirstChange.run();
-        onFirstChange = () -> {};
         if (!roster.isServedBy(PROCESS)) {
             exchange(0, List.of()); // a roster collects news only for a watcher
         }
