@@ -22,6 +22,7 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 
@@ -81,7 +82,7 @@ final class EnumDefaults extends ValueDeserializerModifier {
     }
 
     /** The texts that mean the default itself, and no unknown constant. */
-    private static Set<String> namesOf(DeserializationConfig config, JavaType type, Enum<?> fallback, String written) {
+    private static Set<String> namesOf(MapperConfig<?> config, JavaType type, Enum<?> fallback, String written) {
         Set<String> names = config.isEnabled(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
                 ? new TreeSet<>(String.CASE_INSENSITIVE_ORDER)
                 : new HashSet<>();
@@ -132,8 +133,9 @@ final class EnumDefaults extends ValueDeserializerModifier {
             if (declared != null) {
                 JsonNode json = writer.valueToTree(format.getShape().isNumeric() ? declared.ordinal() : declared);
                 String text = JsonTrees.text(json);
-                return new Watching(
-                        constants, type, declared, text, namesOf(context.getConfig(), type, declared, text));
+                // Only Jackson's deserializer reads the aliases of EnumLabels, and finding them calls toString()
+                MapperConfig<?> config = LossDetector.isStandard(constants) ? context.getConfig() : writer.getConfig();
+                return new Watching(constants, type, declared, text, namesOf(config, type, declared, text));
             }
             return Boolean.TRUE.equals(format.getFeature(JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_AS_NULL))
                     ? newDelegatingInstance(constants)

@@ -6,6 +6,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -26,6 +27,9 @@ public final class TypeCheck {
 
     /** Checks the types of a kind, and the declared types of their fields at any depth. */
     public synchronized void warnAbout(JsonMapper mapper, JavaType state, @Nullable MessageCodec messages) {
+        if (!mapper.isEnabled(DeserializationFeature.EAGER_DESERIALIZER_FETCH)) {
+            return; // the codecs have not initialized any enum yet
+        }
         TypeInspector inspector = new TypeInspector(mapper);
         inspector.visit(state);
         if (messages != null) {

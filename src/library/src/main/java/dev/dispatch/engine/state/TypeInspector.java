@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JsonGenerator;
@@ -43,7 +44,11 @@ import tools.jackson.databind.ser.std.ToEmptyObjectSerializer;
 
 /**
  * Finds what {@link TypeCheck} warns about. It follows the properties that Jackson writes, and stops where the
- * application has its own serializer. It creates no instance of a type.
+ * application has its own serializer or deserializer.
+ *
+ * <p>It must not run code of the application that {@link StateCodec} has not run, because that code may need something
+ * from later in the start. A new codec builds the deserializers of all declared types, but only some serializers. So
+ * this class goes only where a deserializer of Jackson has gone.
  */
 final class TypeInspector {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -60,6 +65,7 @@ final class TypeInspector {
         mapper = application
                 .rebuild()
                 .addModule(new SimpleModule(TypeInspector.class.getName()).setSerializerModifier(fields))
+                .addModule(new PlaceholderSerializers())
                 .build();
         remedies = new Remedies(mapper);
         try (JsonGenerator generator = mapper.createGenerator(Writer.nullWriter());
@@ -76,18 +82,12 @@ final class TypeInspector {
 
     /** Never throws. */
     void visit(JavaType type) {
-        if (!visited.add(type)) {
+        boolean isOfJdk = type.isPrimitive() || type.getRawClass().getName().startsWith("java.");
+        if ((isOfJdk && !hasContent(type)) || !visited.add(type)) {
             return;
         }
         try {
-            if (type.isContainerType() || type.isReferenceType()) {
-                Stream.ofNullable(type.getKeyType())
-                        .filter(JavaType::isEnumType)
-                        .forEach(this::visit);
-                visit(type.getContentType());
-            } else if (!type.isPrimitive() && !type.getRawClass().getName().startsWith("java.")) {
-                inspect(type);
-            }
+            inspect(type);
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             // Jackson overflows the stack on a generic type that nests without end
             log.debug("Cannot check the type {}; its values are still checked", type, e);
@@ -111,18 +111,40 @@ final class TypeInspector {
             addUnreadable(raw, remedies.forClass(raw));
             return;
         }
-        ValueSerializer<?> writer = writing.findValueSerializer(type);
+        ValueSerializer<?> writer = writerOf(type, annotated, reader);
         boolean isBean = writer instanceof BeanSerializerBase || writer instanceof ToEmptyObjectSerializer;
-        if (isBean && reader instanceof BeanDeserializerBase beanReader) {
+        if (writer != null && isBean && reader instanceof BeanDeserializerBase beanReader) {
             if (Jackson2.owns(raw) || !readsObjects(beanReader.getValueInstantiator())) {
                 addUnreadable(raw, remedies.forClass(raw));
                 return;
             }
             inspectProperties(raw, writer, beanReader);
         } else if (writer instanceof EnumSerializer) {
-            inspectEnum(annotated, reader instanceof EnumDeserializer);
+            inspectEnum(annotated);
+        } else if (hasContent(type) && LossDetector.isStandard(reader) && !hasOwnFormat(annotated)) {
+            visitContent(type);
         }
         inspectAnnotations(annotated, raw.getName());
+    }
+
+    /** Returns null if the application reads or writes the type itself, as with the {@code @JsonCreator} of an enum. */
+    private @Nullable ValueSerializer<?> writerOf(JavaType type, AnnotatedClass annotated, ValueDeserializer<?> reader) {
+        boolean isReadByJackson = reader instanceof BeanDeserializerBase || reader instanceof EnumDeserializer;
+        return isReadByJackson && !annotated.hasAnnotation(JsonSerialize.class)
+                ? writing.findValueSerializer(type)
+                : null;
+    }
+
+    private static boolean hasContent(JavaType type) {
+        return type.isContainerType() || type.isReferenceType();
+    }
+
+    private void visitContent(JavaType container) {
+        JavaType key = container.getKeyType();
+        if (key != null && key.isEnumType() && LossDetector.isStandard(reading.findKeyDeserializer(key, null))) {
+            visit(key);
+        }
+        visit(container.getContentType());
     }
 
     private static boolean readsObjects(ValueInstantiator creator) {
@@ -172,14 +194,14 @@ final class TypeInspector {
                 .anyMatch(each -> each.getName().equals(property) && each.couldDeserialize());
     }
 
-    private static boolean hasOwnFormat(AnnotatedMember member) {
-        return member.hasAnnotation(JsonSerialize.class)
-                || member.hasAnnotation(JsonDeserialize.class)
-                || member.hasAnnotation(JsonTypeInfo.class)
-                || !Jackson2.ignored(member.annotations()).isEmpty();
+    private static boolean hasOwnFormat(Annotated element) {
+        return element.hasAnnotation(JsonSerialize.class)
+                || element.hasAnnotation(JsonDeserialize.class)
+                || element.hasAnnotation(JsonTypeInfo.class)
+                || !Jackson2.ignored(element.annotations()).isEmpty();
     }
 
-    private void inspectEnum(AnnotatedClass type, boolean hasStandardReader) {
+    private void inspectEnum(AnnotatedClass type) {
         if (!writing.isEnabled(EnumFeature.WRITE_ENUMS_USING_TO_STRING)) {
             return;
         }
@@ -191,12 +213,8 @@ final class TypeInspector {
                 mapper.writer().without(SerializationFeature.WRAP_ROOT_VALUE).valueToTree(unpinned.get(0));
         if (stored.isString()) {
             findings.add(
-                    "The enum %s is stored by its toString(), so workers become unreadable if that text is reworded. Pin the text of each constant, as in @JsonProperty(%s) %s%s. For an enum of a library, use a mix-in"
-                            .formatted(
-                                    type.getName(),
-                                    stored,
-                                    unpinned.get(0).name(),
-                                    hasStandardReader ? "" : ", and let your @JsonCreator accept the pinned texts"));
+                    "The enum %s is stored by its toString(), so workers become unreadable if that text is reworded. Pin the text of each constant, as in @JsonProperty(%s) %s. For an enum of a library, use a mix-in"
+                            .formatted(type.getName(), stored, unpinned.get(0).name()));
         }
     }
 

@@ -24,6 +24,8 @@ import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,11 +41,17 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.ser.std.NullSerializer;
 
 /** {@link LombokStatesIT} and {@link KotlinStatesIT} have the classes that need Lombok, Jackson 2 or Kotlin. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -89,6 +97,13 @@ class TypeCheckTests {
 
     record Deep(Optional<List<Map<String, Direct>>> all) {}
 
+    record Stages(EnumSet<Stage> set) {}
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Rows(Stage[][] rows) {}
+
+    record ByStage(EnumMap<Stage, String> notes) {}
+
     record Box<T>(T content) {}
 
     record Boxed(Box<Box<Stage>> box) {}
@@ -120,6 +135,9 @@ class TypeCheckTests {
                 Direct.class,
                 Keys.class,
                 Deep.class,
+                Stages.class,
+                Rows.class,
+                ByStage.class,
                 Boxed.class,
                 Unwrapping.class,
                 Declared.class
@@ -150,6 +168,23 @@ class TypeCheckTests {
                         JsonMapper.builder().enable(EnumFeature.WRITE_ENUMS_USING_INDEX)))
                 .allSatisfy(mapper ->
                         assertThat(findings(mapper.build(), Direct.class)).isEmpty());
+    }
+
+    @Test
+    void moduleCanStillAssignSerializersToProperties() {
+        ValueSerializerModifier masking = new ValueSerializerModifier() {
+            @Override
+            public List<BeanPropertyWriter> changeProperties(
+                    SerializationConfig config, BeanDescription.Supplier bean, List<BeanPropertyWriter> properties) {
+                properties.get(0).assignSerializer(NullSerializer.instance);
+                return properties;
+            }
+        };
+        JsonMapper mapper = JsonMapper.builder()
+                .addModule(new SimpleModule().setSerializerModifier(masking))
+                .build();
+
+        assertThat(findings(mapper, Invoice.class)).singleElement().asString().contains(FLAG);
     }
 
     @Test
