@@ -81,7 +81,7 @@ public class HostApplication {
                 @Override
                 public Count turn(Count count, Turn turn) {
                     System.out.println("Turn of a worker from " + count.origin());
-                    return new Count(count.origin(), count.turns() + 1);
+                    return new Count(count.origin(), count.turns() + 1, count.unit());
                 }
 
                 @Override
@@ -95,9 +95,19 @@ public class HostApplication {
         ApplicationRunner counterEnlistment(Workers<Count> counters) {
             String version = SpringBootVersion.getVersion();
             return arguments ->
-                    IntStream.range(0, 50).forEach(n -> counters.enlist(version + "-" + n, new Count(version, 0)));
+                    IntStream.range(0, 50).forEach(n -> counters.enlist(version + "-" + n, new Count(version, 0, Unit.TURN)));
         }
     }
 
-    public record Count(String origin, int turns) {}
+    public record Count(String origin, int turns, Unit unit) {}
+
+    /** Has a label, so that the check of types has something to find. */
+    public enum Unit {
+        TURN;
+
+        @Override
+        public String toString() {
+            return "turns";
+        }
+    }
 }

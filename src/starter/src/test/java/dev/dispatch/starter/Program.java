@@ -59,6 +59,7 @@ record Program(Process process, Path log) implements AutoCloseable {
                         "Jackson would lose",
                         "Jackson cannot read",
                         "ignores Jackson 2's",
+                        "Cannot check the type",
                         "never runs");
     }
 

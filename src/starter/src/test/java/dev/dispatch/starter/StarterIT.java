@@ -125,6 +125,17 @@ class StarterIT {
         assertThat(get(instances.get(0), "/actuator/health/dispatch")).contains("\"kinds\":{\"counter\":");
     }
 
+    @ParameterizedTest
+    @CsvSource({"CACHE_API", "OWN_HAZELCAST", "MINIMAL"})
+    void typesAreCheckedOnAllVersionsOfSpringBoot4(Host host) throws IOException {
+        Program instance = start(host, With.STARTER);
+        instance.awaitOutput(HostApplication.READY);
+
+        assertThat(instance.output())
+                .contains("HostApplication$Unit is stored by its toString()")
+                .doesNotContain("Cannot check the type");
+    }
+
     /** A start takes only some of the paths through the code. */
     @Test
     void coreCompilesAgainstTheOldestSpringBoot(@TempDir Path classes) throws IOException {

@@ -90,7 +90,9 @@ final class TypeInspector {
             inspect(type);
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             // Jackson overflows the stack on a generic type that nests without end
-            log.debug("Cannot check the type {}; its values are still checked", type, e);
+            findings.add("Cannot check the type %s at the start, so Dispatch checks only its values. The cause is %s"
+                    .formatted(type.getRawClass().getName(), e));
+            log.debug("The check of {} has failed", type, e);
         }
     }
 
@@ -198,7 +200,7 @@ final class TypeInspector {
         return element.hasAnnotation(JsonSerialize.class)
                 || element.hasAnnotation(JsonDeserialize.class)
                 || element.hasAnnotation(JsonTypeInfo.class)
-                || !Jackson2.ignored(element.annotations()).isEmpty();
+                || !ignoredAnnotations(element).isEmpty();
     }
 
     private void inspectEnum(AnnotatedClass type) {
@@ -219,9 +221,17 @@ final class TypeInspector {
     }
 
     private void inspectAnnotations(Annotated element, String place) {
-        for (Class<?> annotation : Jackson2.ignored(element.annotations())) {
+        for (Class<?> annotation : ignoredAnnotations(element)) {
             findings.add(Remedies.forAnnotation(annotation, place, element instanceof AnnotatedClass)
                     + ". That can change the JSON, so check that the new code still reads the stored values");
+        }
+    }
+
+    private static List<Class<?>> ignoredAnnotations(Annotated element) {
+        try {
+            return Jackson2.ignored(element.annotations());
+        } catch (NullPointerException e) { // how Jackson 3.0.2 of Spring Boot 4.0.0 says that a member has none
+            return List.of();
         }
     }
 

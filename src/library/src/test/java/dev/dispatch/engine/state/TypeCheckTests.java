@@ -180,11 +180,30 @@ class TypeCheckTests {
                 return properties;
             }
         };
-        JsonMapper mapper = JsonMapper.builder()
-                .addModule(new SimpleModule().setSerializerModifier(masking))
-                .build();
 
-        assertThat(findings(mapper, Invoice.class)).singleElement().asString().contains(FLAG);
+        assertThat(findings(mapperWith(masking), Invoice.class)).singleElement().asString().contains(FLAG);
+    }
+
+    @Test
+    void failureOfTheCheckIsAFinding() {
+        ValueSerializerModifier failing = new ValueSerializerModifier() {
+            @Override
+            public List<BeanPropertyWriter> changeProperties(
+                    SerializationConfig config, BeanDescription.Supplier bean, List<BeanPropertyWriter> properties) {
+                throw new IllegalStateException("No tenant");
+            }
+        };
+
+        assertThat(findings(mapperWith(failing), Direct.class))
+                .singleElement()
+                .asString()
+                .contains("Cannot check the type", "TypeCheckTests$Direct", "No tenant");
+    }
+
+    private static JsonMapper mapperWith(ValueSerializerModifier modifier) {
+        return JsonMapper.builder()
+                .addModule(new SimpleModule().setSerializerModifier(modifier))
+                .build();
     }
 
     @Test
