@@ -16,9 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.ClassIntrospector;
 
 /**
  * Deals with enums whose {@code toString()} is a label. Jackson 3 writes the label by default, while Jackson 2 and some
@@ -32,8 +34,17 @@ final class EnumLabels {
 
     private EnumLabels() {}
 
+    /** Whether the enum has labels, and no {@code @JsonValue} that stores other texts instead. */
+    static boolean storesLabels(MapperConfig<?> config, Class<?> type) {
+        ClassIntrospector classes = config.classIntrospectorInstance();
+        JavaType resolved = config.constructType(type);
+        Annotated value = classes.introspectForSerialization(resolved, classes.introspectClassAnnotations(resolved))
+                .findJsonValueAccessor();
+        return hasLabels(type) && (value == null || value.getName().equals("toString"));
+    }
+
     /** Whether a constant overrides {@code toString()}. */
-    static boolean hasLabels(Class<?> type) {
+    private static boolean hasLabels(Class<?> type) {
         return Stream.of(constantsOf(type))
                 .map(Object::getClass) // a constant with a body has a class of its own
                 .map(own -> ClassUtils.getMethod(own, "toString"))
@@ -120,7 +131,7 @@ final class EnumLabels {
     private static String labelOf(Enum<?> constant) {
         try {
             return Objects.requireNonNullElse(constant.toString(), constant.name());
-        } catch (RuntimeException e) { // it may need a bean that does not exist yet, while Jackson never calls it
+        } catch (RuntimeException e) { // an alias is optional, and Jackson fails by itself where it needs the label
             log.debug("The constant {} has no label", constant.name(), e);
             return constant.name();
         }

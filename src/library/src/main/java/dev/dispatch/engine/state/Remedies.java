@@ -10,6 +10,7 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 
 /**
@@ -23,9 +24,11 @@ final class Remedies {
     private static final String LOMBOK_CONFIG =
             "add lombok.jacksonized.jacksonVersion += 3 to lombok.config (Lombok 1.18.44 or later)";
 
+    private final SerializationConfig config;
     private final boolean hasKotlinModule;
 
     Remedies(ObjectMapper mapper) {
+        config = mapper.serializationConfig();
         hasKotlinModule = mapper.deserializationConfig().getAnnotationIntrospector().allIntrospectors().stream()
                 .anyMatch(each -> each.getClass().getName().startsWith("tools.jackson.module.kotlin."));
     }
@@ -153,8 +156,8 @@ final class Remedies {
     }
 
     /** For a stored text that an enum does not know. */
-    static String forConstant(Class<?> type) {
-        return EnumLabels.hasLabels(type)
+    String forConstant(Class<?> type) {
+        return EnumLabels.storesLabels(config, type)
                 ? "If toString() was reworded, add the stored text to its constant with @JsonAlias. If the constant was removed, add its text to another constant"
                 : "If the constant was renamed or removed, name it in @JsonAlias on another constant";
     }

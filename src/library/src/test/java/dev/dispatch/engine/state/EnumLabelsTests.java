@@ -231,11 +231,32 @@ class EnumLabelsTests {
     }
 
     @Test
-    void enumWithItsOwnFormatGetsNoFurtherTexts() {
+    void enumWithJsonValueOrCreatorGetsNoAliases() {
         assertThat(codec(LENIENT, Coded.class).read(json("'PAID'")).state()).isEqualTo(Coded.UNKNOWN);
         assertThat(codec(LENIENT, Coded.class).read(json("'Label P'")).state()).isEqualTo(Coded.UNKNOWN);
         assertThat(codec(BY_NAME, Parsed.class).read(json("'OPEN'")).state().name())
                 .isEqualTo("OPEN");
+    }
+
+    enum Worded {
+        PAID;
+
+        @JsonValue
+        @Override
+        public String toString() {
+            return "Thank you";
+        }
+    }
+
+    @Test
+    void errorMentionsTheLabelOnlyIfJsonValueStoresIt() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> codec(Coded.class).read(json("'X'")))
+                .withMessageContaining("If the constant was renamed or removed")
+                .withMessageNotContaining("toString()");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> codec(Worded.class).read(json("'X'")))
+                .withMessageContaining("If toString() was reworded");
     }
 
     @Test
