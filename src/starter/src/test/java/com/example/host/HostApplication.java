@@ -94,8 +94,8 @@ public class HostApplication {
         @Bean
         ApplicationRunner counterEnlistment(Workers<Count> counters) {
             String version = SpringBootVersion.getVersion();
-            return arguments ->
-                    IntStream.range(0, 50).forEach(n -> counters.enlist(version + "-" + n, new Count(version, 0, Unit.TURN)));
+            return arguments -> IntStream.range(0, 50)
+                    .forEach(n -> counters.enlist(version + "-" + n, new Count(version, 0, Unit.TURN)));
         }
     }
 

@@ -130,7 +130,8 @@ final class TypeInspector {
     }
 
     /** Returns null if the application reads or writes the type itself, as with the {@code @JsonCreator} of an enum. */
-    private @Nullable ValueSerializer<?> writerOf(JavaType type, AnnotatedClass annotated, ValueDeserializer<?> reader) {
+    private @Nullable ValueSerializer<?> writerOf(
+            JavaType type, AnnotatedClass annotated, ValueDeserializer<?> reader) {
         boolean isReadByJackson = reader instanceof BeanDeserializerBase || reader instanceof EnumDeserializer;
         return isReadByJackson && !annotated.hasAnnotation(JsonSerialize.class)
                 ? writing.findValueSerializer(type)

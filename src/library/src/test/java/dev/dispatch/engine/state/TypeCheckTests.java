@@ -181,7 +181,10 @@ class TypeCheckTests {
             }
         };
 
-        assertThat(findings(mapperWith(masking), Invoice.class)).singleElement().asString().contains(FLAG);
+        assertThat(findings(mapperWith(masking), Invoice.class))
+                .singleElement()
+                .asString()
+                .contains(FLAG);
     }
 
     @Test
