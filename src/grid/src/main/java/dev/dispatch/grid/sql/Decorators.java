@@ -48,11 +48,17 @@ final class Decorators {
 
     /** The hooks by which datasource-proxy can change a statement or a connection. */
     private static final List<String> HOOKS = List.of(
-            "proxyConfig.queryTransformer", "proxyConfig.parameterTransformer", "proxyConfig.methodListener.listeners");
+            "proxyConfig.queryTransformer",
+            "proxyConfig.parameterTransformer",
+            "proxyConfig.jdbcProxyFactory",
+            "proxyConfig.methodListener.listeners");
 
     /** The class names of the hooks that change nothing: the defaults, loggers and tracers of these libraries. */
     private static final String PASSIVE_HOOK =
-            "net\\.ttddyy\\.(dsproxy\\.\\w+\\.(NoOp|Tracing)|observation\\.).*|(com\\.p6spy|com\\.github\\.gavlyukovskiy)\\..*";
+            "net\\.ttddyy\\.(dsproxy\\.\\w+\\.(NoOp|Tracing|jdk\\.)|observation\\.).*|(com\\.p6spy|com\\.github\\.gavlyukovskiy)\\..*";
+
+    /** The query listeners of datasource-proxy itself. Those in {@code lifecycle} call code of the application. */
+    private static final String PASSIVE_LISTENER = "net\\.ttddyy\\.dsproxy\\.listener\\.(?!lifecycle\\.).*";
 
     private Decorators() {}
 
@@ -116,7 +122,7 @@ final class Decorators {
         return Stream.of(listener.getClass().getMethods())
                 .filter(method -> method.getName().equals("beforeQuery"))
                 .map(method -> method.getDeclaringClass().getName())
-                .anyMatch(owner -> !owner.startsWith("net.ttddyy.dsproxy.listener.") && !owner.matches(PASSIVE_HOOK));
+                .anyMatch(owner -> !owner.matches(PASSIVE_LISTENER) && !owner.matches(PASSIVE_HOOK));
     }
 
     private static @Nullable Object read(Object owner, String path) {

@@ -19,7 +19,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import net.ttddyy.dsproxy.ExecutionInfo;
 import net.ttddyy.dsproxy.QueryInfo;
+import net.ttddyy.dsproxy.listener.lifecycle.JdbcLifecycleEventExecutionListener;
+import net.ttddyy.dsproxy.listener.lifecycle.JdbcLifecycleEventListenerAdapter;
+import net.ttddyy.dsproxy.proxy.jdk.JdkJdbcProxyFactory;
 import net.ttddyy.dsproxy.support.ProxyDataSource;
 import net.ttddyy.dsproxy.support.ProxyDataSourceBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -34,6 +38,7 @@ import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 /** The store bypasses a decorator that only watches, and borrows through any other one. */
@@ -97,6 +102,11 @@ class DecoratedPoolTests {
                                 .beforeQuery((execution, queries) -> {})
                                 .build()),
                 named(
+                        "a factory of connections",
+                        pool -> ProxyDataSourceBuilder.create(pool)
+                                .jdbcProxyFactory(new JdkJdbcProxyFactory() {})
+                                .build()),
+                named(
                         "a listener of methods",
                         pool -> ProxyDataSourceBuilder.create(pool)
                                 .afterMethod(call -> {})
@@ -144,5 +154,30 @@ class DecoratedPoolTests {
 
         assertThat(names(url, "dispatch_workers")).containsExactly("Ada");
         assertThat(logged).isEmpty();
+    }
+
+    @Test
+    void storeUsesTheSchemaThatALifecycleListenerChooses() {
+        HikariDataSource pool = stores.pool("jdbc:h2:mem:chosen");
+        JdbcTemplate sql = new JdbcTemplate(pool);
+        sql.execute("CREATE SCHEMA shop");
+        var chooser = new JdbcLifecycleEventListenerAdapter() {
+            @Override
+            public void beforeQuery(ExecutionInfo execution, List<QueryInfo> queries) {
+                try {
+                    execution.getStatement().getConnection().setSchema("SHOP");
+                } catch (SQLException e) {
+                    throw new IllegalStateException(e);
+                }
+            }
+        };
+        DataSource proxy = ProxyDataSourceBuilder.create(pool)
+                .listener(new JdbcLifecycleEventExecutionListener(chooser))
+                .build();
+
+        save(stores.opened(proxy), "Ada");
+
+        assertThat(sql.queryForList("SELECT name FROM shop.dispatch_workers", String.class))
+                .containsExactly("Ada");
     }
 }
