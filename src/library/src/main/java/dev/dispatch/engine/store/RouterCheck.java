@@ -32,6 +32,11 @@ final class RouterCheck {
             return Objects.requireNonNull(jdbc.execute(
                     (Connection open) -> new Address(open.getMetaData().getURL(), open.getCatalog())));
         }
+
+        /** The URL without what chooses a schema: its parameters, and in MySQL and MariaDB its database. */
+        String withoutSchema() {
+            return String.valueOf(url).replaceFirst("(jdbc:(?:mysql|mariadb)[^/]*//[^/?]*).*|[?;].*", "$1");
+        }
     }
 
     private final Database store;
@@ -99,7 +104,9 @@ final class RouterCheck {
         }
         // A copy of the store has the row too, but with an old heartbeat. In an outage, the store itself has no new one
         String select = "SELECT process FROM dispatch_instances WHERE process = ? AND seen_at > ?";
-        long since = lastHeartbeat.getAsLong() - HeartbeatTimes.DEAD_AFTER.toMillis();
+        // No copy is at the place of the store. There, an old heartbeat only means that the caller has an old snapshot
+        boolean isAtStore = ofStore.stream().map(Address::withoutSchema).anyMatch(address.withoutSchema()::equals);
+        long since = isAtStore ? 0 : lastHeartbeat.getAsLong() - HeartbeatTimes.DEAD_AFTER.toMillis();
         return !caller.queryForList(store.qualify(select), String.class, process.toString(), since)
                 .isEmpty();
     }

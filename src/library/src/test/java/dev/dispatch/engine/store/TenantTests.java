@@ -39,6 +39,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The application has a router, which chooses a database by the tenant of the calling thread. */
@@ -186,6 +187,43 @@ class TenantTests {
 
         assertThat(check.reachesStore(sql(url))).isTrue();
         verifyNoInteractions(reader);
+    }
+
+    /** The heartbeats go on for 20 s after the snapshot of the caller. The copy has the row of that snapshot too. */
+    @ParameterizedTest
+    @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB"})
+    void oldSnapshotOfATenantReachesTheStoreButACopyDoesNot(TestDatabase database) {
+        String url = databaseWithTables(database);
+        String other = databaseWithTables(database);
+        Database store = stores.opened(connect(url)).database();
+        UUID process = UUID.randomUUID();
+        for (Database each : List.of(stores.opened(connect(other)).database(), store)) {
+            new InstanceTable(new WorkerSchema(each, true))
+                    .beat(new InstanceTable.Identity(process, "shop", Set.of(), "web-1", "", 1), null);
+        }
+        RouterCheck check = new RouterCheck(
+                store,
+                new StoreReader(store, store),
+                process,
+                () -> Objects.requireNonNull(
+                        sql(url).queryForObject("SELECT seen_at FROM dispatch_instances", Long.class)));
+        check.prepare();
+        // In MySQL, a schema is a database
+        DataSource tenant = connect(database == TestDatabase.POSTGRESQL ? url + "?currentSchema=north" : other);
+        TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(tenant));
+        transaction.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+
+        transaction.executeWithoutResult(status -> {
+            JdbcTemplate caller = new JdbcTemplate(tenant);
+            caller.queryForList(store.qualify("SELECT name FROM dispatch_workers"));
+            sql(url).update("UPDATE dispatch_instances SET seen_at = seen_at + 20000");
+
+            assertThat(check.reachesStore(caller)).isTrue();
+        });
+
+        if (database == TestDatabase.POSTGRESQL) {
+            assertThat(check.reachesStore(sql(other))).isFalse();
+        }
     }
 
     /** A router without a default needs the tenant of the starting thread. */
