@@ -33,6 +33,19 @@ public final class EmbeddedDatabaseCheck {
         }
     }
 
+    /** Must run after the scripts, because they switch SQLite to WAL. A database in memory has no such mode. */
+    public static void warnOfJournalMode(Database database) {
+        String fileWithoutWal =
+                "SELECT 1 FROM pragma_journal_mode, pragma_database_list WHERE name = 'main' AND file <> '' AND journal_mode <> 'wal'";
+        if (database.dialect() == Dialect.SQLITE
+                && database.place.equals(ApplicationDatabase.PLACE)
+                && !database.query(jdbc -> jdbc.queryForList(fileWithoutWal)).isEmpty()) {
+            log.warn(
+                    "{} is SQLite without WAL, where reads and writes wait for each other; set journal_mode=WAL in its URL",
+                    ApplicationDatabase.PLACE);
+        }
+    }
+
     /** Loaded only with its driver. */
     private static final class Sqlite {
         static boolean defersLocks(Connection connection) throws SQLException {

@@ -3,6 +3,7 @@ package dev.dispatch.grid.sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +32,13 @@ final class H2Dialect extends Dialect {
         return "CAST(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000 AS BIGINT)";
     }
 
+    /** {@code LOWER} of H2 follows the default locale, so in Turkish it would turn "I" into another letter than "i". */
     @Override
     List<String> tables(JdbcTemplate jdbc, @Nullable String schema) {
-        return jdbc.queryForList(
-                "SELECT LOWER(TABLE_NAME) FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = ?", String.class, schema);
+        return jdbc.query(
+                "SELECT TABLE_NAME FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = ?",
+                (row, index) -> row.getString(1).toLowerCase(Locale.ROOT),
+                schema);
     }
 
     @Override

@@ -208,8 +208,9 @@ final class HikariConnector {
         }
         if (pool.getConnectionInitSql() != null) {
             try (Statement statement = connection.createStatement()) {
-                // Ends the session of an attempt that was given up. H2 would keep the timeout for all later statements
-                if (!connection.getMetaData().getDatabaseProductName().equals("H2")) {
+                // Ends the session of an attempt that was given up. H2 would keep the timeout for all later statements,
+                // and the driver of SQLite would undo a busy_timeout that this statement sets
+                if (!connection.getMetaData().getDatabaseProductName().matches("H2|SQLite")) {
                     statement.setQueryTimeout((int) TimeUnit.MILLISECONDS.toSeconds(millis) + 1);
                 }
                 statement.execute(pool.getConnectionInitSql());

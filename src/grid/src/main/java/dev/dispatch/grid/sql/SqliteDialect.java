@@ -1,5 +1,6 @@
 package dev.dispatch.grid.sql;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -96,7 +97,13 @@ final class SqliteDialect extends Dialect {
     @Override
     void prepare(JdbcTemplate jdbc) {
         try {
-            jdbc.execute("PRAGMA journal_mode = WAL");
+            // A mode of the application stays: each new connection would try to restore it, and fail beside the others
+            String url = String.valueOf(
+                    jdbc.execute((Connection open) -> open.getMetaData().getURL()));
+            if ("delete".equals(jdbc.queryForObject("PRAGMA journal_mode", String.class))
+                    && !url.matches("(?i).*journal_mode.*")) {
+                jdbc.execute("PRAGMA journal_mode = WAL");
+            }
         } catch (DataAccessException e) {
             // SQLite does not wait for another instance that is making the same change
             if (!(e.getCause() instanceof SQLException cause && LOCKED.equals(remedy(cause)))) {

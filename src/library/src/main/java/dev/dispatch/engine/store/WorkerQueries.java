@@ -77,9 +77,10 @@ final class WorkerQueries {
     /** Returns a condition, and adds its parameters. Here, {@code LOWER} of PostgreSQL and SQLite knows only ASCII. */
     static String contains(String column, String search, List<Object> values) {
         String text = column;
+        // In a Turkish locale, LOWER of H2 does not turn "I" into "i"
         int[] letters = search.codePoints()
                 .flatMap(letter -> IntStream.of(letter, Character.toUpperCase(letter)))
-                .filter(letter -> letter > 0x7f && letter != fold(letter))
+                .filter(letter -> letter == 'I' || (letter > 0x7f && letter != fold(letter)))
                 .distinct()
                 .toArray();
         for (int letter : letters) {

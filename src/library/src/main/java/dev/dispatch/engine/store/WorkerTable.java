@@ -10,6 +10,7 @@ import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.EmbeddedDatabaseCheck;
 import dev.dispatch.grid.sql.WaitListener;
 import java.time.Duration;
 import java.util.HashMap;
@@ -77,6 +78,7 @@ class WorkerTable implements FencedTable {
         schema.upgradeFrom(version);
         if (!wasOpened) {
             schema.requireAccess();
+            EmbeddedDatabaseCheck.warnOfJournalMode(database);
         }
         wasOpened = true;
     }

@@ -360,8 +360,7 @@ class DurableCallsTests {
     }
 
     private void use(TestDatabase database) {
-        String options = database == TestDatabase.SQLITE ? "?transaction_mode=IMMEDIATE&busy_timeout=10000" : "";
-        pool.setJdbcUrl(database.create(folder) + options);
+        pool.setJdbcUrl(database.createAsRecommended(folder));
     }
 
     private Workers<Counter> start(DataSource database, String... arguments) {

@@ -31,6 +31,12 @@ enum TestDatabase {
         return creator.apply(folder);
     }
 
+    /** Like {@link #create}, but SQLite gets the settings that the manual recommends. */
+    String createAsRecommended(Path folder) {
+        return create(folder)
+                + (this == SQLITE ? "?journal_mode=WAL&transaction_mode=IMMEDIATE&busy_timeout=10000" : "");
+    }
+
     /** Of a server, as are {@link #crash} and {@link #start}. */
     void freeze() {
         if (this == POSTGRESQL) {
