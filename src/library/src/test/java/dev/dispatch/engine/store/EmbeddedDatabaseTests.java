@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.grid.sql.EmbeddedDatabaseCheck;
 import dev.dispatch.testing.LoggedWarnings;
@@ -15,6 +17,7 @@ import dev.dispatch.testing.TestSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -36,6 +39,8 @@ import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The start warns of settings of H2 and SQLite that harm the application, and the remedies work. */
@@ -201,5 +206,42 @@ class EmbeddedDatabaseTests {
         } finally {
             Locale.setDefault(original);
         }
+    }
+
+    /** A plain call would wait for the store, and the store for the lock. */
+    @ParameterizedTest
+    @CsvSource({"IMMEDIATE, true", "EXCLUSIVE, true", "DEFERRED, false"})
+    void listenerOfSqliteUsesTheEmptyOutboxOnlyIfItHoldsTheLock(String mode, boolean holdsLock) {
+        DataSource pool = stores.pool(TestDatabase.SQLITE.create(folder) + "?transaction_mode=" + mode);
+
+        assertThat(listenerWritesRow(
+                        pool, new OutboxInserter(stores.opened(pool).database(), pool)))
+                .isEqualTo(holdsLock);
+    }
+
+    @Test
+    void listenerOfAnotherDatabaseCommitsNoOpenTransactionOfSqlite() {
+        DataSource pool = stores.pool(TestDatabase.SQLITE.createAsRecommended(folder));
+        OutboxInserter outbox = new OutboxInserter(stores.opened(pool).database(), pool);
+
+        new TransactionTemplate(new JdbcTransactionManager(pool))
+                .executeWithoutResult(outer -> assertThat(listenerWritesRow(connect("jdbc:h2:mem:"), outbox))
+                        .isFalse());
+    }
+
+    /** Whether a change after a transaction on this data source goes into the outbox. */
+    private static boolean listenerWritesRow(DataSource source, OutboxInserter outbox) {
+        OutboxRow row = new OutboxRow(0, OpenStores.SITES, OutboxRow.Operation.RUN, 1, "Ada", null, null);
+        List<Boolean> results = new ArrayList<>();
+        new TransactionTemplate(new JdbcTransactionManager(source))
+                .executeWithoutResult(status ->
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void afterCompletion(int outcome) {
+                                results.add(outbox.addBehindOthers(row));
+                            }
+                        }));
+        assertThat(results).hasSize(1);
+        return results.get(0);
     }
 }

@@ -5,18 +5,27 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.testing.DatabaseSource;
+import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.Kind;
+import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;
+import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -24,8 +33,12 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Runs the examples of {@code docs/library/transactions.md} on each database. */
+@ExtendWith(OutputCaptureExtension.class)
 class TransactionRecipeTests {
 
     record Reminder(int visit, Instant at) {}
@@ -83,6 +96,31 @@ class TransactionRecipeTests {
         }
     }
 
+    record Entry(String text) implements WorkerMessage<String> {}
+
+    @Kind("journals")
+    static class Journals implements Receiver<String, Entry> {
+        @Override
+        public String initial(String name) {
+            return "";
+        }
+
+        @Override
+        public String receive(String journal, Entry entry, Turn turn) {
+            return journal + entry.text();
+        }
+    }
+
+    /** An event with what its listener does. */
+    record Completed(Runnable reaction) {}
+
+    static class Listener {
+        @TransactionalEventListener(phase = TransactionPhase.AFTER_COMPLETION)
+        public void on(Completed event) {
+            event.reaction().run();
+        }
+    }
+
     @EnableTransactionManagement(proxyTargetClass = true)
     static class Application {
         @Bean
@@ -124,5 +162,58 @@ class TransactionRecipeTests {
             assertThat(sql.queryForList("SELECT visit_id FROM notices", Integer.class))
                     .containsExactly(1);
         }
+    }
+
+    @ParameterizedTest
+    @DatabaseSource
+    void messageOfAListenerFollowsThatOfItsTransaction(TestDatabase database, @TempDir Path folder) {
+        try (HikariDataSource pool = ItemApplication.pool(database.createAsRecommended(folder));
+                ConfigurableApplicationContext instance = startWithListener(pool)) {
+            Workers<String> journals = journals(instance);
+            TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(pool));
+            Completed event = new Completed(() -> journals.onCommit().send("Ada", new Entry("listener ")));
+
+            transaction.executeWithoutResult(status -> {
+                journals.onCommit().send("Ada", new Entry("commit "));
+                instance.publishEvent(event);
+            });
+            transaction.executeWithoutResult(status -> {
+                journals.onCommit().send("Ada", new Entry("rollback "));
+                instance.publishEvent(event);
+                status.setRollbackOnly();
+            });
+            transaction.setReadOnly(true);
+            transaction.executeWithoutResult(status -> instance.publishEvent(event));
+
+            await().untilAsserted(() ->
+                    assertThat(journals.find("Ada").map(Status::state)).contains("commit listener listener listener "));
+        }
+    }
+
+    @Test
+    @Slow
+    void plainCallOfAListenerBlocksSqliteAndIsSavedLater(@TempDir Path folder, CapturedOutput log) {
+        String url = TestDatabase.SQLITE.createAsRecommended(folder);
+        try (HikariDataSource pool = ItemApplication.pool(url);
+                ConfigurableApplicationContext instance = startWithListener(pool)) {
+            new TransactionTemplate(new JdbcTransactionManager(pool))
+                    .executeWithoutResult(status -> instance.publishEvent(
+                            new Completed(() -> journals(instance).send("Ada", new Entry("plain")))));
+
+            await().until(() -> OpenStores.names(url, "dispatch_workers").contains("Ada"));
+            assertThat(log).contains("Calls are not durable");
+        }
+    }
+
+    private static ConfigurableApplicationContext startWithListener(DataSource pool) {
+        return ItemApplication.on(pool)
+                .sources(Application.class, Journals.class, Listener.class)
+                .web(WebApplicationType.NONE)
+                .run("--logging.level.dev.dispatch.engine.store.save=warn");
+    }
+
+    @SuppressWarnings("unchecked") // the name of the bean says its kind
+    private static Workers<String> journals(ConfigurableApplicationContext instance) {
+        return instance.getBean("journalsWorkers", Workers.class);
     }
 }

@@ -2,6 +2,7 @@ package dev.dispatch.engine.store.outbox;
 
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.EmbeddedDatabaseCheck;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.grid.sql.StoreJdbcTemplate;
 import dev.dispatch.grid.sql.WaitListener;
@@ -17,6 +18,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.SqlParameterValue;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Inserts rows into {@code dispatch_outbox}, in the transactions of the application. {@link OutboxTable} reads them.
@@ -74,14 +76,14 @@ public final class OutboxInserter {
     }
 
     /**
-     * Writes and commits a row if the outbox has earlier rows of the same worker, and returns whether it did. A thread without a
-     * transaction calls this, so that its change does not overtake those rows.
+     * Writes and commits a row if a plain call would overtake earlier rows of the same worker, or would wait for the
+     * lock of its own thread. Returns whether it did. A thread without a transaction calls this.
      */
     public boolean addBehindOthers(OutboxRow row) {
-        if (!reachesStore() || !hasOthers(row)) {
+        if (!reachesStore() || !(hasOthers(row) || locksStore())) {
             return false;
         }
-        if (store.borrowsConnections() && boundConnection.isLeftFromCompletedTransaction()) {
+        if (locksStore() || (store.borrowsConnections() && boundConnection.isLeftFromCompletedTransaction())) {
             addAndCommit(row); // a second connection could wait for this one
             return true;
         }
@@ -92,6 +94,14 @@ public final class OutboxInserter {
         } catch (StoreException e) {
             throw new WorkersUnavailableException(e.getMessage() + "; the change may or may not have been made", e);
         }
+    }
+
+    /** Whether this thread, as a listener after a transaction, still holds the write lock of SQLite. */
+    private boolean locksStore() {
+        // Beside a resource of another transaction manager, the connection may belong to an open outer transaction
+        return boundConnection.isLeftFromCompletedTransaction()
+                && TransactionSynchronizationManager.getResourceMap().size() == 1
+                && jdbc.execute((Connection own) -> EmbeddedDatabaseCheck.keepsWriteLock(store.dialect(), own));
     }
 
     private boolean hasOthers(OutboxRow row) {
