@@ -16,11 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 import tools.jackson.databind.AnnotationIntrospector;
-import tools.jackson.databind.JavaType;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
-import tools.jackson.databind.introspect.ClassIntrospector;
 
 /**
  * Deals with enums whose {@code toString()} is a label. Jackson 3 writes the label by default, while Jackson 2 and some
@@ -33,15 +31,6 @@ final class EnumLabels {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private EnumLabels() {}
-
-    /** Whether the enum has labels, and no {@code @JsonValue} that stores other texts instead. */
-    static boolean storesLabels(MapperConfig<?> config, Class<?> type) {
-        ClassIntrospector classes = config.classIntrospectorInstance();
-        JavaType resolved = config.constructType(type);
-        Annotated value = classes.introspectForSerialization(resolved, classes.introspectClassAnnotations(resolved))
-                .findJsonValueAccessor();
-        return hasLabels(type) && (value == null || value.getName().equals("toString"));
-    }
 
     /** Whether a constant overrides {@code toString()}. */
     private static boolean hasLabels(Class<?> type) {

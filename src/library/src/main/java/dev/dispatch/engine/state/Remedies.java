@@ -10,7 +10,6 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 
 /**
@@ -24,11 +23,9 @@ final class Remedies {
     private static final String LOMBOK_CONFIG =
             "add lombok.jacksonized.jacksonVersion += 3 to lombok.config (Lombok 1.18.44 or later)";
 
-    private final SerializationConfig config;
     private final boolean hasKotlinModule;
 
     Remedies(ObjectMapper mapper) {
-        config = mapper.serializationConfig();
         hasKotlinModule = mapper.deserializationConfig().getAnnotationIntrospector().allIntrospectors().stream()
                 .anyMatch(each -> each.getClass().getName().startsWith("tools.jackson.module.kotlin."));
     }
@@ -153,13 +150,6 @@ final class Remedies {
                         place,
                         Jackson2.successorOf(annotation),
                         mayBeLombok ? ". With @Jacksonized, " + LOMBOK_CONFIG : "");
-    }
-
-    /** For a stored text that an enum does not know. */
-    String forConstant(Class<?> type) {
-        return EnumLabels.storesLabels(config, type)
-                ? "If toString() was reworded, add the stored text to its constant with @JsonAlias. If the constant was removed, add its text to another constant"
-                : "If the constant was renamed or removed, name it in @JsonAlias on another constant";
     }
 
     /** Whether the field is a {@code boolean isPaid} whose getter {@code isPaid()} writes the property {@code paid}. */

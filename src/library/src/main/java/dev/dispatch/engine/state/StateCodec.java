@@ -289,12 +289,14 @@ public final class StateCodec<S> {
         return reason(failure) + ". " + remedies.forMismatch(targetOf(failure));
     }
 
-    private String remedyForConstant(RuntimeException failure) {
+    private static String remedyForConstant(RuntimeException failure) {
         Class<?> target = targetOf(failure);
         if (target.isEnum() && failure instanceof ValueInstantiationException) {
             return ". Let the @JsonCreator of %s accept the stored text".formatted(target.getSimpleName());
         }
-        return target.isEnum() && failure instanceof InvalidFormatException ? ". " + remedies.forConstant(target) : "";
+        return target.isEnum() && failure instanceof InvalidFormatException
+                ? ". If the constant was removed, or its name or label has changed, add the stored text to a constant with @JsonAlias"
+                : "";
     }
 
     /** The class that Jackson has failed to read, or {@code Object} if the failure does not say. */

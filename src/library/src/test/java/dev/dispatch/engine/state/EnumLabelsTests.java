@@ -112,7 +112,7 @@ class EnumLabelsTests {
         for (String stored : List.of("{'stage':'Paid in full'}", "{'steps':{'Paid in full':[]}}")) {
             assertThatIllegalStateException()
                     .isThrownBy(() -> codec(Order.class).read(json(stored)))
-                    .withMessageContainingAll("Paid in full", "If toString() was reworded", "@JsonAlias");
+                    .withMessageContainingAll("Paid in full", "its name or label has changed", "@JsonAlias");
         }
         assertThat(codec(Stage.class).read(json("'Sent back'")).state()).isEqualTo(Stage.RETURNED);
         assertThat(codec(Stage.class).read(json("'On its way'")).state()).isEqualTo(Stage.SENT);
@@ -238,31 +238,10 @@ class EnumLabelsTests {
                 .isEqualTo("OPEN");
     }
 
-    enum Worded {
-        PAID;
-
-        @JsonValue
-        @Override
-        public String toString() {
-            return "Thank you";
-        }
-    }
-
-    @Test
-    void errorMentionsTheLabelOnlyIfJsonValueStoresIt() {
-        assertThatIllegalStateException()
-                .isThrownBy(() -> codec(Coded.class).read(json("'X'")))
-                .withMessageContaining("If the constant was renamed or removed")
-                .withMessageNotContaining("toString()");
-        assertThatIllegalStateException()
-                .isThrownBy(() -> codec(Worded.class).read(json("'X'")))
-                .withMessageContaining("If toString() was reworded");
-    }
-
     @Test
     void enumWithoutLabelsGetsNoFurtherTexts() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> codec(Plain.class).read(json("'ON'")))
-                .withMessageContaining("If the constant was renamed or removed");
+                .withMessageContaining("If the constant was removed");
     }
 }
