@@ -7,6 +7,7 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.LoadCause;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -103,7 +104,7 @@ final class Rehearsal {
 
     private Exchange.Answer exchange(List<TurnResult> results) {
         Exchange.Request oneTurn =
-                new Exchange.Request(Set.of(process), false, 1, false, false, true, false, false, false);
+                Exchange.Request.of(Set.of(process), 1, Option.AWAITS_CALLS);
         Placement here = new Placement(process, "", clock.instant());
         Exchange exchange =
                 new Exchange(here, process, "", oneTurn, nextToken, TurnResults.of(results), new long[0], EPOCH);

@@ -48,7 +48,7 @@ final class TurnExecutor {
         return threads.pollEnded(now);
     }
 
-    /** Starts the queued turns that the limits now allow. Returns the longest pause until the next call, in milliseconds. */
+    /** Starts the queued turns that the limits now allow. Returns the longest sleep until the next call, in milliseconds. */
     long startQueued(RosterLinks links, long now) {
         if (rate != null) {
             threads.add(rate.release());
@@ -102,7 +102,7 @@ final class TurnExecutor {
         return rate == null ? threads.queueCapacity() : 0;
     }
 
-    /** Reserves slots of the rate for the turns that are due by a time. Returns the longest pause until the next call, in milliseconds. */
+    /** Reserves slots of the rate for the turns that are due by a time. Returns the longest sleep until the next call, in milliseconds. */
     long reserveRate(RosterLinks links, long dueBy, boolean takesTurns) {
         return rate == null ? Long.MAX_VALUE : rate.reserve(links.hasDueTurns(dueBy), takesTurns && room(links) > 0);
     }

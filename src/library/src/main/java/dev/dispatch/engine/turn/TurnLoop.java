@@ -92,7 +92,7 @@ public final class TurnLoop<S> {
     private long exchangeFailedAt;
 
     private volatile Optional<Delay> delay = Optional.empty();
-    private volatile boolean isPaused;
+    private volatile boolean isKindPaused;
     private volatile boolean isIdle;
     private volatile boolean haveTurnsEnded;
 
@@ -146,11 +146,11 @@ public final class TurnLoop<S> {
         events.runTasks();
         long now = clock.millis();
         collectResults(now);
-        long pause = Math.min(unrecorded.release(), executor.startQueued(links, now));
+        long sleep = Math.min(unrecorded.release(), executor.startQueued(links, now));
         boolean mayFetch = cluster.checkGate() && !hasExchangeJustFailed(now);
-        pause = Math.min(pause, mayFetch ? stepWhileOpen(now) : stepWhileClosed(now));
+        sleep = Math.min(sleep, mayFetch ? stepWhileOpen(now) : stepWhileClosed(now));
         hasStepFailed = false;
-        return Math.max(1, pause);
+        return Math.max(1, sleep);
     }
 
     private long stepWhileOpen(long now) {
@@ -158,13 +158,13 @@ public final class TurnLoop<S> {
         cluster.checkClock(now);
         links.refresh(nextToken, now);
         monitor(now);
-        long pause = sendDueExchanges(now);
+        long sleep = sendDueExchanges(now);
         isIdle = links.isEmpty();
         haveTurnsEnded = phase.isEnding() && links.areIdle();
         if (Math.abs(now - activeAt) < 2 * MONITOR_MILLIS) { // a last update of the metrics sees that nothing runs
-            pause = Math.min(pause, MONITOR_MILLIS - Math.abs(now - monitoredAt));
+            sleep = Math.min(sleep, MONITOR_MILLIS - Math.abs(now - monitoredAt));
         }
-        return Math.min(pause, links.millisUntilRefresh(now));
+        return Math.min(sleep, links.millisUntilRefresh(now));
     }
 
     /**
@@ -201,7 +201,7 @@ public final class TurnLoop<S> {
     private long sendDueExchanges(long now) {
         long nextExtraRoundAt = links.advanceExtraRounds(now);
         long dueBy = phase.isEnding() ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
-        boolean takesTurns = phase.beginsAttempts() && !isPaused && !cluster.isSuspended();
+        boolean takesTurns = phase.beginsAttempts() && !isKindPaused && !cluster.isSuspended();
         int capacity = takesTurns ? executor.capacity(links) : 0;
         int share = executor.share(links.size());
         if (takesTurns) {
@@ -250,19 +250,16 @@ public final class TurnLoop<S> {
     /** Sends an exchange with a request for turns, and returns how much of the capacity it has reserved. */
     private int fetch(RosterLink link, int capacity, boolean skipsBacklog, long now) {
         int limit = link.mayRequestTurns() ? capacity : 0;
-        // Workers that are suspected of crashing instances run one at a time, so that the next crash shows the culprit
-        boolean takesSuspect = link.forecast.hasSuspect() && !links.runsSuspect();
-        boolean isStoreReachable = committer != null && committer.outage() == null;
-        Exchange.Request request = new Exchange.Request(
-                cluster.processes(),
-                cluster.mayBeOutnumbered(),
-                limit,
-                takesSuspect,
-                kind.settings().awaitStore(),
-                isStoreReachable,
-                !phase.takesScheduledTurns() && !phase.isEnding(),
-                kind.isRecurring(),
-                skipsBacklog);
+        Exchange.Request request = Exchange.Request.of(cluster.processes(), limit, option -> switch (option) {
+            case IN_MINORITY -> cluster.mayBeOutnumbered();
+            // Suspects run one at a time, so that the next crash shows the culprit
+            case TAKES_SUSPECT -> link.forecast.hasSuspect() && !links.runsSuspect();
+            case AWAITS_STORE -> kind.settings().awaitStore();
+            case AWAITS_CALLS -> committer != null && committer.outage() == null;
+            case ONLY_CALLED -> !phase.takesScheduledTurns() && !phase.isEnding();
+            case RECORDS_ATTEMPTS -> kind.isRecurring();
+            case SKIPS_BACKLOG -> skipsBacklog;
+        });
         send(link, request, now);
         return limit;
     }
@@ -307,7 +304,7 @@ public final class TurnLoop<S> {
 
     private void startTurns(RosterLink link, Exchange exchange, Exchange.Answer answer) {
         List<RunningTurn<S>> turns = new ArrayList<>();
-        if (!phase.isEnding() && !isPaused && link.isOwn()) {
+        if (!phase.isEnding() && !isKindPaused && link.isOwn()) {
             answer.due()
                     .forEach(worker -> turns.add(new RunningTurn<>(
                             kind, link.key, worker, link.attempts.withdrawn, keys, clock, client.nanoTime())));
@@ -376,7 +373,7 @@ public final class TurnLoop<S> {
 
             @Override
             public void withdrawn(long token) {
-                link.attempts.withdrawn.add(token); // at once, because a call of pause may return before the next step
+                link.attempts.withdrawn.add(token); // at once, because Workers.pause may return before the next step
                 events.execute(link::cancelWithdrawn);
             }
 
@@ -391,7 +388,7 @@ public final class TurnLoop<S> {
         if (Math.abs(now - monitoredAt) >= MONITOR_MILLIS) {
             monitoredAt = now;
             links.forEach(link -> link.enforceTimeouts(now));
-            if (isPaused) {
+            if (isKindPaused) {
                 metrics.resume(now);
             }
             long waitMillis = links.sampleLongestWait(now);
@@ -405,7 +402,7 @@ public final class TurnLoop<S> {
         List<Delay.ConnectionWait> connections = links.connectionWaits();
         long waitMillis =
                 connections.stream().mapToLong(Delay.ConnectionWait::waitMillis).reduce(backlogMillis, Math::max);
-        if (waitMillis < MIN_DELAY_MILLIS || isPaused || !phase.takesScheduledTurns()) {
+        if (waitMillis < MIN_DELAY_MILLIS || isKindPaused || !phase.takesScheduledTurns()) {
             return Optional.empty();
         }
         return Optional.of(
@@ -448,10 +445,10 @@ public final class TurnLoop<S> {
      */
     public void setPause(@Nullable KindPause pause) {
         metrics.setPause(pause);
-        if (isPaused != (pause != null)) {
-            isPaused = pause != null;
+        if (isKindPaused != (pause != null)) {
+            isKindPaused = pause != null;
             log.info(
-                    isPaused ? "The kind {} is paused; its turns and messages wait" : "The kind {} is resumed",
+                    isKindPaused ? "The kind {} is paused; its turns and messages wait" : "The kind {} is resumed",
                     kind.name());
             events.execute(() -> {
                 cancelQueued();
@@ -488,7 +485,7 @@ public final class TurnLoop<S> {
     void takeTurns() {
         events.execute(() -> {
             phase = phase.takeTurns();
-            links.forEach(RosterLink::flush); // repeats the turns that failed during a pause
+            links.forEach(RosterLink::flush); // repeats the turns that failed while the context was stopped
             links.forEach(RosterLink::resync);
         });
     }
@@ -527,8 +524,8 @@ public final class TurnLoop<S> {
         });
     }
 
-    /** Notes that the stop was only a pause. Must precede the next {@link #takeTurns}. */
-    public void resume() {
+    /** Notes that Spring starts the context again, as it does for tests. Must precede the next {@link #takeTurns}. */
+    public void cancelStop() {
         events.execute(() -> {
             isStopAnnounced = false;
             metrics.resume(clock.millis());

@@ -40,7 +40,7 @@ final class UnrecordedTurns {
                         || nanoTime.getAsLong() - start > MAX_WAIT_NANOS));
     }
 
-    /** Submits the turns that may begin. Returns the longest pause until the next call, in milliseconds. */
+    /** Submits the turns that may begin. Returns the longest sleep until the next call, in milliseconds. */
     long release() {
         for (Iterator<Batch> all = waiting.iterator(); all.hasNext(); ) {
             Batch batch = all.next();

@@ -10,6 +10,7 @@ import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.LoadCause;
 import dev.dispatch.engine.model.value.Mark;
@@ -89,7 +90,7 @@ class MailboxTests {
 
     private List<WorkerSnapshot> exchange(int limit, TurnResult... results) {
         Exchange.Request request =
-                new Exchange.Request(Set.of(process), false, limit, true, false, true, false, false, false);
+                Exchange.Request.of(Set.of(process), limit, Option.TAKES_SUSPECT, Option.AWAITS_CALLS);
         Placement here = new Placement(process, "", Instant.ofEpochMilli(now));
         nextToken += 2;
         return roster.exchange(new Exchange(

@@ -8,6 +8,7 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RosterBytes;
@@ -109,7 +110,7 @@ class RosterCountTests {
 
     private void exchange() {
         Exchange.Request request =
-                new Exchange.Request(Set.of(PROCESS), false, 3, true, false, false, false, false, false);
+                Exchange.Request.of(Set.of(PROCESS), 3, Option.TAKES_SUSPECT);
         Placement here = new Placement(PROCESS, "", Instant.ofEpochMilli(now));
         TurnResults results = TurnResults.of(running.stream().map(this::result).toList());
         nextToken += 4;

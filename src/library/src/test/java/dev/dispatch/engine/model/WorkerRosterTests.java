@@ -100,16 +100,13 @@ class WorkerRosterTests {
                         process,
                         "web-1",
                         limit > 0
-                                ? new Exchange.Request(
-                                        processes,
-                                        isOutnumbered,
-                                        limit,
-                                        takesSuspect,
-                                        awaitsStore,
-                                        awaitsCalls,
-                                        false,
-                                        false,
-                                        false)
+                                ? Exchange.Request.of(processes, limit, option -> switch (option) {
+ case IN_MINORITY -> isOutnumbered;
+ case TAKES_SUSPECT -> takesSuspect;
+ case AWAITS_STORE -> awaitsStore;
+ case AWAITS_CALLS -> awaitsCalls;
+ default -> false;
+})
                                 : null,
                         nextToken,
                         TurnResults.of(results),

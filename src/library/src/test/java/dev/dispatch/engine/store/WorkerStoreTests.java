@@ -243,7 +243,7 @@ class WorkerStoreTests {
                         new Placement(home, "Gotham", Instant.EPOCH),
                         home,
                         "web-1",
-                        new Exchange.Request(Set.of(home), false, limit, false, false, false, false, false, false),
+                        Exchange.Request.of(Set.of(home), limit),
                         tokens.getAndAdd(limit + 1),
                         TurnResults.of(results),
                         new long[0],

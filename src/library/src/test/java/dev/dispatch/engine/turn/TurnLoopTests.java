@@ -25,6 +25,7 @@ import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RosterNews;
@@ -431,20 +432,20 @@ class TurnLoopTests {
     @Test
     void loadedRosterIsAskedForTurns() {
         assertThat(requestAfter(LOADED))
-                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 256, false, false, false, false, false, false));
+                .isEqualTo(Exchange.Request.of(Set.of(PROCESS), 256));
     }
 
     @Test
     void rosterThatIsNotLoadedIsAskedForNoTurns() {
         assertThat(requestAfter(Map.of()))
-                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 0, false, false, false, false, false, false));
+                .isEqualTo(Exchange.Request.of(Set.of(PROCESS), 0));
     }
 
     @Test
     void suspendedInstanceTakesNoTurnsAndTellsItsRostersThatItMayBeOutnumbered() {
         isSuspended = true;
         assertThat(requestAfter(LOADED))
-                .isEqualTo(new Exchange.Request(Set.of(PROCESS), true, 0, false, false, false, false, false, false));
+                .isEqualTo(Exchange.Request.of(Set.of(PROCESS), 0, Option.IN_MINORITY));
     }
 
     @ParameterizedTest
@@ -582,7 +583,7 @@ class TurnLoopTests {
         };
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
         loop.beginStop();
-        loop.resume(); // failures are excused until takeTurns
+        loop.cancelStop(); // failures are excused until takeTurns
         run(loop, 500);
 
         worker = (state, turn) -> state;
@@ -661,7 +662,7 @@ class TurnLoopTests {
     }
 
     private List<WorkerSnapshot> takeOver(WorkerRoster roster, UUID process, Set<UUID> processes, long token) {
-        Exchange.Request request = new Exchange.Request(processes, false, 1, true, false, false, false, false, false);
+        Exchange.Request request = Exchange.Request.of(processes, 1, Option.TAKES_SUSPECT);
         Placement here = new Placement(process, "", now);
         return roster.exchange(
                         new Exchange(here, process, "web-2", request, token, TurnResults.of(List.of()), new long[0], 0))

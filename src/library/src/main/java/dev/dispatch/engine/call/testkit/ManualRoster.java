@@ -8,6 +8,7 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.state.MessageCodec;
@@ -172,7 +173,7 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
 
     private Exchange.Answer exchange(int limit, List<TurnResult> results) {
         Exchange.Request request =
-                new Exchange.Request(Set.of(PROCESS), false, limit, true, false, false, false, false, false);
+                Exchange.Request.of(Set.of(PROCESS), limit, Option.TAKES_SUSPECT);
         Exchange.Answer answer = roster.exchange(
                 new Exchange(
                         new Placement(PROCESS, "", clock.now()),

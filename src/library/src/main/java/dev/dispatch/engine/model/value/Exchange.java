@@ -6,6 +6,7 @@ import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,19 +77,10 @@ public record Exchange(
     }
 
     /**
-     * The home's request for due turns.
+     * The home's request for due turns. Each {@link Option} is a component, because the components are wire format.
      *
      * @param processes the processes in the cluster; the attempts of all other processes are lost
-     * @param isInMinority whether the home may be on the smaller side of a split
      * @param limit how many turns the home can take
-     * @param takesSuspect whether one of these turns may be that of a worker under {@code CrashSuspicion}
-     * @param awaitsStore whether each turn waits until the store has the state that the turn starts from
-     * @param awaitsCalls whether the store answers. A turn then waits for the save of the call that has set its state, and of a backlog of
-     *     its own follow-ups
-     * @param onlyCalled whether the home handles only the mailboxes in which a caller waits for a reply, because its application starts or stops
-     * @param recordsAttempts whether the store gets each attempt before it begins. So a load can tell the lost run of a job from a missed one
-     * @param skipsBacklog whether the home takes only attempts of the workers for which a caller waits. Each such worker
-     *     keeps its own order of turn and messages. Needs {@code ProtocolFeature.CALLS_SKIP_BACKLOG}
      */
     public record Request(
             Set<UUID> processes,
@@ -99,7 +91,49 @@ public record Exchange(
             boolean awaitsCalls,
             boolean onlyCalled,
             boolean recordsAttempts,
-            boolean skipsBacklog) {}
+            boolean skipsBacklog) {
+
+        /** What a request can say about its home, and about the turns that the home takes. */
+        public enum Option {
+            /** The home may be on the smaller side of a split. */
+            IN_MINORITY,
+            /** One of the turns may be that of a worker under {@code CrashSuspicion}. */
+            TAKES_SUSPECT,
+            /** Each turn waits until the store has the state that the turn starts from. */
+            AWAITS_STORE,
+            /**
+             * The store answers. So a turn waits for the save of the call that has set its state, and of a backlog of
+             * its own follow-ups.
+             */
+            AWAITS_CALLS,
+            /** The application starts or stops. So the home handles only the mailboxes in which a caller waits. */
+            ONLY_CALLED,
+            /** The store gets each attempt before it begins. So a load can tell a job's lost run from a missed one. */
+            RECORDS_ATTEMPTS,
+            /**
+             * The home takes only attempts of the workers for which a caller waits. Each such worker keeps its own
+             * order of turn and messages. Needs {@code ProtocolFeature.CALLS_SKIP_BACKLOG}.
+             */
+            SKIPS_BACKLOG
+        }
+
+        public static Request of(Set<UUID> processes, int limit, Option... options) {
+            return of(processes, limit, List.of(options)::contains);
+        }
+
+        public static Request of(Set<UUID> processes, int limit, Predicate<Option> applies) {
+            return new Request(
+                    processes,
+                    applies.test(Option.IN_MINORITY),
+                    limit,
+                    applies.test(Option.TAKES_SUSPECT),
+                    applies.test(Option.AWAITS_STORE),
+                    applies.test(Option.AWAITS_CALLS),
+                    applies.test(Option.ONLY_CALLED),
+                    applies.test(Option.RECORDS_ATTEMPTS),
+                    applies.test(Option.SKIPS_BACKLOG));
+        }
+    }
 
     /**
      * The answer to an exchange.
