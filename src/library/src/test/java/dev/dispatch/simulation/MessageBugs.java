@@ -92,7 +92,8 @@ record MessageBugs(WorkerSimulation world) {
                         answer.awaitsSave(),
                         answer.recordedAt(),
                         answer.isAtHome(),
-                        answer.news());
+                        answer.news(),
+                        answer.pipelines());
     }
 
     private static WorkerSnapshot withoutRepeat(WorkerSnapshot worker) {

@@ -22,7 +22,10 @@ public enum ProtocolFeature {
     KIND_PAUSE,
 
     /** A roster can search the JSON of its dead letters. */
-    DEAD_LETTER_SEARCH;
+    DEAD_LETTER_SEARCH,
+
+    /** An attempt can go on with the next message of its worker, without an exchange. */
+    PIPELINES;
 
     /** The value of {@link MemberConfig#FEATURES} in this version. */
     static String attribute() {

@@ -37,6 +37,9 @@ public final class DeclaredTypeCheck implements BeanPostProcessor {
                     ? factory.getReturnType()
                     : definition.hasBeanClass() ? definition.getBeanClass() : actual;
             checkKind(name, factory, declared, actual);
+            if (WorkerBean.isPipelined(factory, actual)) {
+                checkPipelined(name, factory, declared, actual);
+            }
             if (declared != actual) {
                 checkReceiver(name, declared, actual);
                 checkJobs(name, declared, actual);
@@ -56,6 +59,16 @@ public final class DeclaredTypeCheck implements BeanPostProcessor {
         }
         if (!Worker.class.isAssignableFrom(declared) || !kind.equals(WorkerBean.annotatedKind(factory, declared))) {
             throw hidden(name, declared, "its @Kind", actual.getName());
+        }
+    }
+
+    private static void checkPipelined(String name, @Nullable Method factory, Class<?> declared, Class<?> actual) {
+        if (!Receiver.class.isAssignableFrom(actual)) {
+            throw new StartRefusedException(
+                    "The bean '%s' is @Pipelined, but takes no messages; implement Receiver".formatted(name));
+        }
+        if (!WorkerBean.isPipelined(factory, declared)) {
+            throw hidden(name, declared, "its @Pipelined", actual.getName());
         }
     }
 

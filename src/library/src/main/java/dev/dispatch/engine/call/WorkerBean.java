@@ -4,6 +4,7 @@ import dev.dispatch.engine.turn.TestEnvironment;
 import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.worker.Kind;
+import dev.dispatch.worker.Pipelined;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Worker;
 import java.lang.reflect.Method;
@@ -29,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param name of the bean
  */
-record WorkerBean(String name, String kind, ResolvableType type) {
+record WorkerBean(String name, String kind, ResolvableType type, boolean isPipelined) {
     /** Such a name needs no escaping in a setting or a URL. */
     private static final Pattern KIND = Pattern.compile("[A-Za-z][\\w.-]{0,63}");
 
@@ -66,11 +67,12 @@ record WorkerBean(String name, String kind, ResolvableType type) {
 
     private static WorkerBean of(String name, RootBeanDefinition definition) {
         ResolvableType type = definition.getResolvableType();
-        String kind = annotatedKind(definition.getResolvedFactoryMethod(), type.toClass());
+        Method factory = definition.getResolvedFactoryMethod();
+        String kind = annotatedKind(factory, type.toClass());
         if (kind != null && !isValidKind(kind)) {
             throw new StartRefusedException("@Kind(\"%s\") on the bean '%s': %s".formatted(kind, name, KIND_RULE));
         }
-        return new WorkerBean(name, kind == null ? name : kind, type);
+        return new WorkerBean(name, kind == null ? name : kind, type, isPipelined(factory, type.toClass()));
     }
 
     /** The value of {@link Kind} on a {@code @Bean} method, or else on the class; null if neither has one. */
@@ -78,6 +80,12 @@ record WorkerBean(String name, String kind, ResolvableType type) {
         Kind onMethod = factory == null ? null : AnnotatedElementUtils.findMergedAnnotation(factory, Kind.class);
         Kind kind = onMethod != null ? onMethod : AnnotatedElementUtils.findMergedAnnotation(type, Kind.class);
         return kind == null ? null : kind.value();
+    }
+
+    /** Whether a {@code @Bean} method or the class has {@link Pipelined}. */
+    static boolean isPipelined(@Nullable Method factory, Class<?> type) {
+        return (factory != null && AnnotatedElementUtils.hasAnnotation(factory, Pipelined.class))
+                || AnnotatedElementUtils.hasAnnotation(type, Pipelined.class);
     }
 
     static boolean isValidKind(String kind) {

@@ -154,7 +154,8 @@ public record WorkersRegistrar(
                         states,
                         bean.settings(beans),
                         observer(beans, kind))
-                .withMessages(messages);
+                .withMessages(messages)
+                .pipelined(bean.isPipelined());
     }
 
     /** Spring itself depends on the API of observations, but not on that of traces. */

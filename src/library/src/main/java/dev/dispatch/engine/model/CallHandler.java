@@ -208,6 +208,7 @@ public final class CallHandler {
     /** Delays the next attempt, so that the caller of a refused update can retry before it. */
     private void holdForUpdate(int slot, WorkerEntry entry, long now) {
         lifecycle.hold(slot, entry, entry.holds().forUpdate(now + YIELD_MILLIS));
+        home.endPipeline(entry);
     }
 
     /** Spares the home a useless exchange. If the caller waits for the store, the turn cannot begin before the save. */

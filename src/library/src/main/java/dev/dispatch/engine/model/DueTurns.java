@@ -11,8 +11,10 @@ import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,9 @@ final class DueTurns {
 
     /** Bounds the cost of an exchange, which ends its search after this many workers that wait for the store. */
     private static final int MAX_UNSAVED_SKIPPED = 1_000;
+
+    /** The most messages that one attempt handles. */
+    private static final int MAX_PIPELINE = 128;
 
     private final EntryColumns workers;
     private final WorkerLifecycle lifecycle;
@@ -58,7 +63,7 @@ final class DueTurns {
     }
 
     /** Begins as many attempts as the request allows, and returns the answer to the exchange. */
-    Answer handOut(Exchange exchange, Request request, long[] revoked) {
+    Answer handOut(Exchange exchange, Request request, long[] revoked, boolean offersPipelines) {
         long now = exchange.now();
         DeadlineIndex deadlines = workers.deadlines;
         if (!changes.isComparedIn(exchange.epoch())) {
@@ -76,23 +81,26 @@ final class DueTurns {
         if (request.limit() > 0) {
             changes.onRequestForTurns(exchange.clusterTime(), request.recordsAttempts());
         }
-        return new HandOut(exchange, request).run(revoked);
+        return new HandOut(exchange, request, offersPipelines && !request.onlyCalled()).run(revoked);
     }
 
     /** The search of one exchange. */
     private final class HandOut {
         private final Exchange exchange;
         private final Request request;
+        private final boolean offersPipelines;
         private final long now;
         private final List<WorkerSnapshot> due = new ArrayList<>();
+        private final Map<String, List<Envelope>> pipelines = new HashMap<>();
         private long waitingSince = Roster.NEVER;
         private long recordedAt;
         private int suspects;
         private boolean awaitsSave;
 
-        HandOut(Exchange exchange, Request request) {
+        HandOut(Exchange exchange, Request request, boolean offersPipelines) {
             this.exchange = exchange;
             this.request = request;
+            this.offersPipelines = offersPipelines;
             this.now = exchange.now();
         }
 
@@ -115,7 +123,8 @@ final class DueTurns {
                     awaitsSave,
                     recordedAt,
                     true,
-                    RosterNews.NONE);
+                    RosterNews.NONE,
+                    pipelines);
         }
 
         /** Begins attempts by their deadlines, and returns when the next one is due. */
@@ -202,6 +211,28 @@ final class DueTurns {
             if (changes.recordsAttemptsOf(entry)) {
                 changes.save(slot);
                 recordedAt = changes.log().requiredNumber();
+            } else if (offersPipelines && message != null && message.position() > attempts.lastPositionAtCrash()) {
+                offerPipeline(slot, message.name());
+            }
+        }
+
+        /**
+         * Offers the messages that later exchanges would hand out next. This changes nothing in the roster, so backups
+         * skip it. A pipeline ends before a repeated key, so that the store alone can check its keys.
+         */
+        private void offerPipeline(int slot, String name) {
+            Set<String> keys = new HashSet<>();
+            List<Envelope> messages = workers.mailboxes.of(name).stream()
+                    .limit(MAX_PIPELINE)
+                    .takeWhile(each -> each.status() == Envelope.Status.WAITING
+                            && each.dueAt() <= Math.min(now, workers.nextTurnAt[slot])
+                            && !mustWait(each, request)
+                            && !repeats.isRepeat(each, now)
+                            && (each.message().key() == null
+                                    || keys.add(each.message().key())))
+                    .toList();
+            if (messages.size() > 1) {
+                pipelines.put(name, messages.subList(1, messages.size()));
             }
         }
     }

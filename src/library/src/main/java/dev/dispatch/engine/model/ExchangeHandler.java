@@ -76,7 +76,7 @@ final class ExchangeHandler {
         home.beginExchange(watcher);
         mail.expire(exchange.now());
         long[] revoked = attempts.reconcile(exchange);
-        Answer answer = dueTurns.handOut(exchange, request, revoked)
+        Answer answer = dueTurns.handOut(exchange, request, revoked, watcher != null && watcher.takesPipelines())
                 .with(
                         mail.takeNews(exchange.now()),
                         Math.min(mail.nextCleanupAt(), mail.followUps().nextReportAt()));

@@ -29,12 +29,14 @@ public final class MailOperations {
     private final Mailboxes mailboxes;
     private final RosterMail mail;
     private final ChangeTracker changes;
+    private final TurnLoopNotifier home;
 
-    MailOperations(EntryColumns workers, RosterMail mail, ChangeTracker changes) {
+    MailOperations(EntryColumns workers, RosterMail mail, ChangeTracker changes, TurnLoopNotifier home) {
         this.workers = workers;
         this.mailboxes = workers.mailboxes;
         this.mail = mail;
         this.changes = changes;
+        this.home = home;
     }
 
     /** A view of the waiting messages of a worker, in their order. */
@@ -109,6 +111,10 @@ public final class MailOperations {
         Envelope envelope = findIdle(name, id);
         if (envelope == null) {
             return false;
+        }
+        int slot = workers.find(name);
+        if (slot != NameIndex.ABSENT && !envelope.isDead()) {
+            home.endPipeline(workers.entry(slot)); // it may have this message
         }
         mail.writer().remove(envelope);
         mail.outcomes().reply(envelope.message(), 0, null, "An operator has discarded the message", now);

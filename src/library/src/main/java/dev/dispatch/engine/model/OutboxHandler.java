@@ -15,11 +15,13 @@ public final class OutboxHandler {
     private final EntryColumns workers;
     private final WorkerLifecycle lifecycle;
     private final ChangeTracker changes;
+    private final TurnLoopNotifier home;
 
-    OutboxHandler(EntryColumns workers, WorkerLifecycle lifecycle, ChangeTracker changes) {
+    OutboxHandler(EntryColumns workers, WorkerLifecycle lifecycle, ChangeTracker changes, TurnLoopNotifier home) {
         this.workers = workers;
         this.lifecycle = lifecycle;
         this.changes = changes;
+        this.home = home;
     }
 
     /** Whether this replica has applied a row that no save has deleted yet. */
@@ -82,6 +84,9 @@ public final class OutboxHandler {
         if (slot != NameIndex.ABSENT) {
             WorkerEntry entry = workers.entry(slot);
             lifecycle.hold(slot, entry, entry.holds().forOutbox(until));
+            if (until != 0) {
+                home.endPipeline(entry);
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request;
 import dev.dispatch.engine.model.value.LoadCause;
@@ -31,11 +32,14 @@ final class RunningAttempts {
     private final TurnLoopNotifier home;
     private final CrashSuspicion suspicion = new CrashSuspicion();
 
-    /** The attempts that still run although their workers were terminated, by name. A new worker of that name must wait. */
+    /** The attempts that still run although their workers or messages are gone, by name. The next attempt of that name must wait. */
     private final Map<String, Attempt> orphans = new TreeMap<>();
 
     /** True from a merge until the next exchange of the home; see {@link #abandonRevived}. */
     private boolean isMerged;
+
+    /** See {@link #lastPositionAtCrash}. */
+    private long lastPositionAtCrash;
 
     RunningAttempts(
             EntryColumns workers,
@@ -91,8 +95,20 @@ final class RunningAttempts {
             endTurn(slot, entry, result, now, mustSave || result.effects() != null);
         }
         mail.results().commitEffects(result, now);
+        if (result.continues()) {
+            continueWithNextMessage(slot, entry.runningAttempt(), result);
+        }
         if (entry.crashes() > 0) {
             home.askForSave(); // or the crash of the next suspect would count for this worker, too
+        }
+    }
+
+    private void continueWithNextMessage(int slot, Attempt last, TurnResult result) {
+        Envelope next = workers.firstMessage(slot);
+        if (next != null) {
+            lifecycle.continueWith(slot, workers.entry(slot), next, last, result);
+        } else {
+            addOrphan(result.name(), last); // an operator has discarded the message that the attempt now handles
         }
     }
 
@@ -130,6 +146,9 @@ final class RunningAttempts {
 
     private void crash(int slot, WorkerEntry entry, long now) {
         lifecycle.crash(slot, entry, now);
+        if (entry.isReceiving()) {
+            lastPositionAtCrash = workers.mailboxes.lastPosition();
+        }
         if (entry.isSuspect() && entry.isReceiving()) {
             mail.outcomes()
                     .giveUpFirst(
@@ -223,6 +242,7 @@ final class RunningAttempts {
 
     void merge(RunningAttempts side) {
         isMerged = true;
+        lastPositionAtCrash = Math.max(lastPositionAtCrash, side.lastPositionAtCrash);
         side.stopping().forEach(suspicion::expectStop);
         side.orphans.forEach((name, attempt) ->
                 orphans.merge(name, attempt, BinaryOperator.maxBy(Comparator.comparingLong(Attempt::token))));
@@ -230,6 +250,14 @@ final class RunningAttempts {
 
     boolean isMerged() {
         return isMerged;
+    }
+
+    /**
+     * The messages up to this position were waiting during a crash, and get no pipeline. The roster blames the first
+     * message of a pipeline, so a later one could otherwise crash an instance for each message before it.
+     */
+    long lastPositionAtCrash() {
+        return lastPositionAtCrash;
     }
 
     List<UUID> stopping() {
@@ -246,6 +274,7 @@ final class RunningAttempts {
 
     void restore(WorkerRosterSnapshot snapshot) {
         isMerged = snapshot.isMerged();
+        lastPositionAtCrash = snapshot.lastPositionAtCrash();
         snapshot.stopping().forEach(suspicion::expectStop);
         for (int i = 0; i < snapshot.orphans().length; i++) {
             orphans.put(snapshot.orphanNames()[i], snapshot.orphans()[i]);

@@ -4,6 +4,7 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.value.Exchange.Watcher;
 import dev.dispatch.engine.model.value.RosterNews;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
 import dev.dispatch.grid.roster.Roster;
 import java.util.ArrayList;
@@ -95,6 +96,13 @@ final class TurnLoopNotifier {
     void withdraw(@Nullable Attempt attempt) {
         if (attempt != null && watcher != null) {
             watcher.withdrawn(attempt.token());
+        }
+    }
+
+    /** Keeps the attempt of a worker from going on with further messages, but not from beginning. */
+    void endPipeline(WorkerEntry entry) {
+        if (entry.isReceiving() && watcher != null) {
+            watcher.endPipelines();
         }
     }
 

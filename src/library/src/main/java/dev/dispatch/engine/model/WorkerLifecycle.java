@@ -82,6 +82,7 @@ final class WorkerLifecycle {
         GIVE_UP(from(RUNNING, PAUSING), to(PAUSED)),
         SKIP(from(RUNNING, PAUSING), to(WAITING, PAUSED)),
         RECEIVE(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
+        CONTINUE(from(WAITING, FAILING, PAUSED), to(RUNNING, PAUSING)),
         FINISH(from(RUNNING, PAUSING), to(ENDED)),
         CRASH(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
         LOSE(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
@@ -274,6 +275,14 @@ final class WorkerLifecycle {
         }
         transition(Event.RECEIVE, slot, entry, next.build(), dueAt);
         changes.save(slot);
+    }
+
+    /**
+     * Notes that an attempt has gone on with the next message, after the {@link #receive} of its last result. The attempt
+     * has done so before any pause or hold that the worker has now.
+     */
+    void continueWith(int slot, WorkerEntry entry, Envelope next, Attempt last, TurnResult result) {
+        transition(Event.CONTINUE, slot, entry, entry.continuedWith(next, last, result), workers.nextTurnAt[slot]);
     }
 
     private EntryBuilder afterResult(WorkerEntry entry, TurnResult result, long now) {

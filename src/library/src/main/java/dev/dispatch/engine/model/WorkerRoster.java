@@ -87,7 +87,7 @@ public final class WorkerRoster extends Roster {
         mail = new RosterMail(this, workers, lifecycle, changes, statistics, home);
         attempts = new RunningAttempts(workers, lifecycle, mail, statistics, home);
         dueTurns = new DueTurns(workers, lifecycle, changes, attempts, mail.repeats(), statistics);
-        outbox = new OutboxHandler(workers, lifecycle, changes);
+        outbox = new OutboxHandler(workers, lifecycle, changes, home);
         clock = new RosterClock(processedCommands(), workers, lifecycle, mail);
         exchanges = new ExchangeHandler(this, clock, attempts, dueTurns, outbox, mail, versions, home);
         calls = new CallHandler(this, workers, lifecycle, changes, dueTurns, mail.succession(), statistics, home);
@@ -153,7 +153,7 @@ public final class WorkerRoster extends Roster {
     }
 
     public MailOperations mailOperations() {
-        return new MailOperations(workers, mail, changes);
+        return new MailOperations(workers, mail, changes, home);
     }
 
     // Turns
@@ -310,6 +310,7 @@ public final class WorkerRoster extends Roster {
                 attempts.orphans(),
                 attempts.stopping(),
                 attempts.isMerged(),
+                attempts.lastPositionAtCrash(),
                 dueTurns.blockedByCalls(),
                 dueTurns.lastHandOutAt(),
                 exchanges.homeMember(),

@@ -31,6 +31,7 @@ public record WorkerRosterSnapshot(
         Attempt[] orphans,
         List<UUID> stopping,
         boolean isMerged,
+        long lastPositionAtCrash,
         Set<String> blockedByCalls,
         long lastHandOutAt,
         UUID homeMember,

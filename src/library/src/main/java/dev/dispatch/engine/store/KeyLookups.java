@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,17 +20,18 @@ final class KeyLookups implements StoredKeys {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final int MAX_KEYS = 500;
+
+    /** Limits the prefetches that nobody awaits, such as during an outage. They wait until the next queries. */
+    private static final int MAX_WAITING = 10_000;
+
     private static final long ABSENT = Long.MIN_VALUE;
 
-    /** Only the lookup thread touches the outcome. */
+    /** Only the lookup thread sets the outcome. */
     private static final class Lookup {
         final KeyTable.Id key;
 
-        @Nullable
-        Long expiresAt;
-
-        @Nullable
-        RuntimeException failure;
+        volatile @Nullable Long expiresAt;
+        volatile @Nullable RuntimeException failure;
 
         Lookup(KeyTable.Id key) {
             this.key = key;
@@ -52,15 +54,33 @@ final class KeyLookups implements StoredKeys {
 
     @Override
     public boolean contains(String kind, String name, String key, long now) {
+        return awaitExpiry(new Lookup(KeyTable.Id.of(kind, name, key))) > now;
+    }
+
+    @Override
+    public LongPredicate prefetch(String kind, String name, String key) {
+        Lookup lookup = new Lookup(KeyTable.Id.of(kind, name, key));
+        if (waiting.size() < MAX_WAITING) {
+            waiting.add(lookup);
+        }
+        return now -> {
+            Long expiresAt = lookup.expiresAt;
+            if (expiresAt != null) {
+                return expiresAt > now;
+            }
+            return awaitExpiry(lookup.failure == null ? lookup : new Lookup(lookup.key)) > now;
+        };
+    }
+
+    private long awaitExpiry(Lookup lookup) {
         if (outage.get() != null) {
             throw thread.away();
         }
-        Lookup lookup = new Lookup(KeyTable.Id.of(kind, name, key));
         waiting.add(lookup);
         try {
             // A sender may hold the connection that this lookup waits for. Any other stall may end soon, and is worth
             // the wait: without an answer, a send returns before its worker exists
-            return thread.call(() -> expiryOf(lookup), () -> isBorrowing && outage.get() != null) > now;
+            return thread.call(() -> expiryOf(lookup), () -> isBorrowing && outage.get() != null);
         } finally {
             waiting.remove(lookup);
         }

@@ -33,6 +33,11 @@ final class AttemptControl {
         return true;
     }
 
+    /** Begins the next message of a {@link Pipeline}, unless anything has tried to stop the attempt since it began. */
+    synchronized boolean beginNext(long token, Set<Long> withdrawn, long now) {
+        return interruption == null && begin(token, withdrawn, now);
+    }
+
     /** Ends the attempt, and clears the interrupt of the calling thread. */
     synchronized void end() {
         thread = null;
@@ -49,7 +54,7 @@ final class AttemptControl {
         return interruption != null && !isTimedOut;
     }
 
-    /** When the attempt began, in epoch milliseconds; 0 before. */
+    /** When the attempt or its latest message began, in epoch milliseconds; 0 before. */
     long beganAt() {
         return beganAt;
     }
@@ -58,10 +63,10 @@ final class AttemptControl {
         return beganAt != 0;
     }
 
-    /** Keeps the attempt from beginning. Returns false if that is too late. */
+    /** Keeps the attempt from beginning, or from going on with another message. Returns false if it has begun. */
     synchronized boolean cancel() {
-        isCancelled = !hasBegun();
-        return isCancelled;
+        isCancelled = true;
+        return !hasBegun();
     }
 
     /** Interrupts the attempt once, now or when it begins. */

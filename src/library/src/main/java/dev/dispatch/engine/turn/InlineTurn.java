@@ -31,7 +31,13 @@ public record InlineTurn(TurnResult result, List<Throwable> thrown) {
         try {
             for (WorkerSnapshot worker : due) {
                 RunningTurn<S> turn = new RunningTurn<>(
-                        kind, 0, worker, withdrawn, null, clock, () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()));
+                        kind,
+                        0,
+                        worker,
+                        withdrawn,
+                        now -> false,
+                        clock,
+                        () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()));
                 if (turn.run(null)) {
                     CauseChain causes = turn.failedWith();
                     ended.add(new InlineTurn(turn.result(), causes == null ? List.of() : causes.chain()));

@@ -2,7 +2,6 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
@@ -14,6 +13,7 @@ import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import java.util.Objects;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,20 +37,21 @@ final class MessageTask<S> implements TurnTask<S> {
     private final WorkerEntry.Attempt attempt;
     private final Envelope envelope;
     private final Message message;
-    private final @Nullable StoredKeys keys;
+    private final LongPredicate isKeyStored;
     private @Nullable WorkerMessage<S> decoded;
 
     /** True between {@link #prepare} and {@link #call}. */
     private boolean isReadingState;
 
-    MessageTask(WorkerKind<S> kind, WorkerSnapshot worker, @Nullable StoredKeys keys) {
+    /** {@code isKeyStored} asks the store whether the key of the message counts at some time. */
+    MessageTask(WorkerKind<S> kind, WorkerSnapshot worker, LongPredicate isKeyStored) {
         this.kind = kind;
         this.worker = worker;
         this.entry = WorkerEntry.of(worker);
         this.attempt = Objects.requireNonNull(entry.attempt());
         this.envelope = Objects.requireNonNull(attempt.message());
         this.message = envelope.message();
-        this.keys = keys;
+        this.isKeyStored = isKeyStored;
     }
 
     @Override
@@ -88,7 +89,7 @@ final class MessageTask<S> implements TurnTask<S> {
     @Override
     public @Nullable Ending prepare(long now) {
         try {
-            if (attempt.isRepeat() || isKeyStored(now)) {
+            if (attempt.isRepeat() || isKeyStored.test(now)) {
                 return new Ending(Outcome.DUPLICATE, scheduledTurn(), "");
             }
         } catch (StoreException e) {
@@ -102,10 +103,6 @@ final class MessageTask<S> implements TurnTask<S> {
             // Another version has sent the message. If its own class refuses it instead, the attempt fails
             return postpone(String.valueOf(e.getMessage()), MAX_VERSION_WAIT_MILLIS, now);
         }
-    }
-
-    private boolean isKeyStored(long now) {
-        return keys != null && message.key() != null && keys.contains(kind.name(), message.name(), message.key(), now);
     }
 
     @SuppressWarnings("unchecked") // the bean has declared the types of the codec

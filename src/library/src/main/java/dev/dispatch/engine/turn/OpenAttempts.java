@@ -39,8 +39,8 @@ final class OpenAttempts {
     }
 
     void remove(RunningTurn<?> turn) {
-        size -= turn.hasLeft ? 0 : 1;
-        turn.hasLeft = true;
+        size -= turn.first.hasLeft ? 0 : 1;
+        turn.first.hasLeft = true;
     }
 
     private List<RunningTurn<?>> open() {

@@ -27,6 +27,9 @@ final class RosterLink {
     final OpenAttempts attempts = new OpenAttempts();
     final RosterForecast forecast = new RosterForecast();
 
+    /** The pipelines of the exchanges up to this first token must not go on. The partition thread sets it. */
+    volatile long pipelinesEndedUpTo = Long.MIN_VALUE;
+
     private final List<TurnResult> undelivered = new ArrayList<>();
     private long deliverAt = Roster.NEVER;
     private boolean isOwn = true;
@@ -157,7 +160,9 @@ final class RosterLink {
 
     /** Buffers a result until the next exchange, which is due at this time at the latest. An urgent result never waits. */
     void addResult(RunningTurn<?> turn, long dueAt) {
-        attempts.remove(turn);
+        if (!turn.result().continues()) {
+            attempts.remove(turn);
+        }
         deliverAt = Math.min(deliverAt, dueAt);
         undelivered.add(turn.result());
         needsSync |= turn.isUrgent();
@@ -272,7 +277,9 @@ final class RosterLink {
     /** Asks for a new exchange, which replaces any exchange in flight. The roster ignores a result that arrives twice. */
     void resync() {
         if (inFlight != null) {
-            inFlight.results().forEach(undelivered::add);
+            List<TurnResult> earlier = new ArrayList<>();
+            inFlight.results().forEach(earlier::add);
+            undelivered.addAll(0, earlier); // the results of a pipeline count only in their order
         }
         inFlight = null;
         overdue = null;

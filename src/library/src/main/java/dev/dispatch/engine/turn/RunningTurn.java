@@ -3,7 +3,6 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.TurnEffects;
 import dev.dispatch.engine.model.value.TurnResult;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +33,15 @@ import org.jspecify.annotations.Nullable;
  * One attempt of a {@link TurnTask}. {@link #callWorker} reads the state, calls the worker, and computes the result: the new state with its deadline, or
  * the time of the retry. The worker sees this object as its {@link Turn}.
  *
- * <p>The attempt runs in one thread. Other threads stop it through its {@link #control}.
+ * <p>The attempt runs in one thread. Other threads stop it through its {@link #control}. If the attempt has a
+ * {@link Pipeline}, {@link #follow} creates one more object of this class for each further message.
  */
 final class RunningTurn<S> implements Turn {
 
-    final AttemptControl control = new AttemptControl();
+    /** The object that stands for the whole attempt in its {@link OpenAttempts}. Only a pipeline has others. */
+    final RunningTurn<S> first;
+
+    final AttemptControl control;
     final TurnRequests requests = new TurnRequests();
 
     /** Whether the attempt has left its {@link OpenAttempts}. Only the thread of the loop uses it. */
@@ -45,6 +49,10 @@ final class RunningTurn<S> implements Turn {
 
     /** Whether the attempt was fetched ahead of older turns, because a caller waits. Set before it is submitted. */
     boolean hasSkippedBacklog;
+
+    /** Null unless the attempt may go on with further messages. Set before it is submitted. */
+    @Nullable
+    Pipeline pipeline;
 
     private final WorkerKind<S> kind;
     private final int rosterKey;
@@ -60,22 +68,41 @@ final class RunningTurn<S> implements Turn {
     private @Nullable String traceId;
     private volatile @Nullable PoolTicket poolTicket;
 
+    /** In the {@link #first} object, the one that has begun last. */
+    private volatile RunningTurn<S> latest = this;
+
     private boolean wasAttempted;
     private volatile long startNanos;
     private long nanos;
+    private long lookupNanos;
+    private long earlierNanos;
     private boolean isTimedOut;
     private @Nullable CauseChain failedWith;
     private volatile @Nullable TurnResult result;
 
-    /** The attempt does not begin if its token is among the {@code withdrawn} ones by then. {@code keys} is null without a store. */
+    /** The attempt does not begin if its token is among the {@code withdrawn} ones by then. */
     RunningTurn(
             WorkerKind<S> kind,
             int rosterKey,
             WorkerSnapshot worker,
             Set<Long> withdrawn,
-            @Nullable StoredKeys keys,
+            LongPredicate isKeyStored,
             InstantSource clock,
             LongSupplier nanoTime) {
+        this(kind, rosterKey, worker, withdrawn, isKeyStored, clock, nanoTime, null);
+    }
+
+    private RunningTurn(
+            WorkerKind<S> kind,
+            int rosterKey,
+            WorkerSnapshot worker,
+            Set<Long> withdrawn,
+            LongPredicate isKeyStored,
+            InstantSource clock,
+            LongSupplier nanoTime,
+            @Nullable RunningTurn<S> first) {
+        this.first = first == null ? this : first;
+        this.control = first == null ? new AttemptControl() : first.control;
         this.rosterKey = rosterKey;
         this.kind = kind;
         this.worker = worker;
@@ -84,7 +111,8 @@ final class RunningTurn<S> implements Turn {
         this.withdrawn = withdrawn;
         this.clock = clock;
         this.nanoTime = nanoTime;
-        this.task = entry.isReceiving() ? new MessageTask<>(kind, worker, keys) : new ScheduledTask<>(kind, worker);
+        this.task =
+                entry.isReceiving() ? new MessageTask<>(kind, worker, isKeyStored) : new ScheduledTask<>(kind, worker);
     }
 
     /**
@@ -98,9 +126,10 @@ final class RunningTurn<S> implements Turn {
             ticket.beginTurn(kind.isRecurring() ? name() : null, isAwaitedMessage());
         }
         startNanos = nanoTime.getAsLong();
-        if (!control.begin(token(), withdrawn, clock.millis())) {
+        if (!control.hasBegun() && !control.begin(token(), withdrawn, clock.millis())) {
             return false;
         }
+        first.latest = this;
         CurrentTurn.enter(this);
         if (kind.isUnknownJob(name())) {
             callWorker(null); // only postpones the turn, which is not worth a trace
@@ -110,6 +139,36 @@ final class RunningTurn<S> implements Turn {
         return true;
     }
 
+    /**
+     * Begins the next message of the pipeline, and notes that in the result of this one. The same thread must then
+     * {@link #run} the returned object. Returns null if the attempt is over.
+     */
+    @Nullable
+    RunningTurn<S> follow() {
+        Pipeline.Item next = pipeline != null && keepsCourse() ? pipeline.next(nanos - lookupNanos) : null;
+        if (next == null || !control.beginNext(token(), withdrawn, clock.millis())) {
+            return null;
+        }
+        WorkerEntry after = entry.continuedWith(next.envelope(), attempt, result());
+        WorkerSnapshot same =
+                new WorkerSnapshot(name(), after, worker.enlistedAt(), worker.turns(), worker.nextTurnAt(), 0, null);
+        RunningTurn<S> follower =
+                new RunningTurn<>(kind, rosterKey, same, withdrawn, next.isKeyStored(), clock, nanoTime, first);
+        follower.pipeline = pipeline;
+        follower.hasSkippedBacklog = hasSkippedBacklog;
+        follower.earlierNanos = attemptNanos();
+        result = result().continued();
+        return follower;
+    }
+
+    /** Whether the result has removed its message, and has left the schedule alone. Otherwise the roster decides what is next. */
+    private boolean keepsCourse() {
+        TurnResult last = result();
+        return last.outcome() == Outcome.COMPLETED
+                ? last.next().equals(entry.deadline(attempt.dueAt()))
+                : last.outcome() == Outcome.DUPLICATE || last.isRejection();
+    }
+
     /** Calls the worker and sets the result. Returns why the attempt failed; null if it did not. */
     @Nullable
     CauseChain callWorker(@Nullable String ownTraceId) {
@@ -117,6 +176,7 @@ final class RunningTurn<S> implements Turn {
         traceId = ownTraceId;
         try {
             Ending early = task.prepare(control.beganAt());
+            lookupNanos = pipeline == null ? 0 : nanoTime.getAsLong() - startNanos;
             if (early != null) {
                 end(early, null, null);
             } else {
@@ -268,8 +328,8 @@ final class RunningTurn<S> implements Turn {
     /** The wait for a connection pool does not count towards the timeout. */
     void enforceTimeout() {
         if (control.hasBegun()) {
-            control.enforceTimeout(
-                    kind, name(), TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - startNanos) - poolWaitMillis());
+            long millis = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - latest.startNanos);
+            control.enforceTimeout(kind, name(), millis - poolWaitMillis());
         }
     }
 
@@ -287,7 +347,7 @@ final class RunningTurn<S> implements Turn {
         PoolTicket ticket = poolTicket;
         String pool = ticket == null ? null : ticket.awaitedPool();
         // After the result, the ticket serves the next turn of its thread
-        return pool == null || hasResult() ? null : new Delay.ConnectionWait(name(), pool, poolWaitMillis());
+        return pool == null || latest.hasResult() ? null : new Delay.ConnectionWait(name(), pool, poolWaitMillis());
     }
 
     private long poolWaitMillis() {
@@ -300,9 +360,14 @@ final class RunningTurn<S> implements Turn {
         return (control.hasBegun() ? control.beganAt() : now) - task.dueSince();
     }
 
-    /** How long the attempt took. */
+    /** How long this turn or message took. */
     long nanos() {
         return nanos;
+    }
+
+    /** Like {@link #nanos}, but includes the earlier messages of the pipeline. */
+    long attemptNanos() {
+        return earlierNanos + nanos;
     }
 
     boolean wasAttempted() {
@@ -330,7 +395,7 @@ final class RunningTurn<S> implements Turn {
             return result().isFailure() || result().outcome() == Outcome.POSTPONED;
         }
         boolean isIntended = requests.retryDelay != null || (isMessage() && failedWith.rejection() != null);
-        return !isIntended || control.isAborted();
+        return !result().continues() && (!isIntended || control.isAborted());
     }
 
     /** The failure that a {@code GiveUpHandler} has handled in this attempt; null if none has run, or if it has thrown. */

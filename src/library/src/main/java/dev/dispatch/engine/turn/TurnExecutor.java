@@ -54,9 +54,11 @@ final class TurnExecutor {
             threads.add(rate.release());
         }
         pools.adjust(links.turnCount(), now);
-        // Nothing wakes the loop when a thread goes on with a queued turn, or when a turn reaches a pool
+        // Nothing wakes the loop when a thread goes on with a queued turn or a pipeline, or when a turn reaches a pool
         boolean mustPoll = threads.hasQueued()
-                || (threads.busy() > 0 && pools.limit() < kind.settings().limit());
+                || (threads.busy() > 0
+                        && (kind.isPipelined()
+                                || pools.limit() < kind.settings().limit()));
         boolean canGrow = threads.grow(now);
         hasReachedLimit |= threads.busy() >= kind.settings().limit();
         if (canGrow) {

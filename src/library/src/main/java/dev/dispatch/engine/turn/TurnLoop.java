@@ -18,7 +18,6 @@ import dev.dispatch.grid.time.Loop;
 import dev.dispatch.worker.Workers;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -64,7 +63,7 @@ public final class TurnLoop<S> {
     private final WorkerKind<S> kind;
     private final ReplicatingClient client;
     private final @Nullable Committer committer;
-    private final @Nullable StoredKeys keys;
+    private final TurnFactory<S> factory;
     private final NewsHandler news;
     private final InstantSource clock;
     private final KindMetrics metrics;
@@ -119,7 +118,7 @@ public final class TurnLoop<S> {
         this.kind = kind;
         this.client = client;
         this.committer = committer;
-        this.keys = keys;
+        this.factory = new TurnFactory<>(kind, client, keys, clock);
         this.news = new NewsHandler(kind, client, committer, listener, errors);
         this.clock = clock;
         this.metrics = metrics;
@@ -303,15 +302,8 @@ public final class TurnLoop<S> {
     }
 
     private void startTurns(RosterLink link, Exchange exchange, Exchange.Answer answer) {
-        List<RunningTurn<S>> turns = new ArrayList<>();
-        if (!phase.isEnding() && !isKindPaused && link.isOwn()) {
-            answer.due()
-                    .forEach(worker -> turns.add(new RunningTurn<>(
-                            kind, link.key, worker, link.attempts.withdrawn, keys, clock, client.nanoTime())));
-        }
-        if (exchange.request() != null && exchange.request().skipsBacklog()) {
-            turns.forEach(turn -> turn.hasSkippedBacklog = true);
-        }
+        boolean takesTurns = !phase.isEnding() && !isKindPaused && link.isOwn();
+        List<RunningTurn<S>> turns = takesTurns ? factory.create(link, exchange, answer) : List.of();
         link.completeExchange(exchange, answer, turns, clock.millis());
         if (answer.recordedAt() != 0 && committer != null) {
             unrecorded.hold(turns, link.key, answer.recordedAt(), committer);
@@ -328,7 +320,6 @@ public final class TurnLoop<S> {
 
     private void collectResults(long now) {
         for (RunningTurn<?> turn = executor.pollEnded(now); turn != null; turn = executor.pollEnded(now)) {
-            turn.control.abandon(); // matters only if an error keeps the link from taking the result
             RosterLink link = links.of(turn);
             if (!turn.hasFailedUnexpectedly() || !phase.excusesFailures()) {
                 long nextTurnAt = turn.result().next().at();
@@ -340,7 +331,9 @@ public final class TurnLoop<S> {
                 link.giveBackAfterMove(turn);
             }
             metrics.count(turn, now);
-            callBudget.count(turn.hasSkippedBacklog, turn.nanos(), executor.limit());
+            if (!turn.result().continues()) {
+                callBudget.count(turn.hasSkippedBacklog, turn.attemptNanos(), executor.limit());
+            }
             if (!turn.isMessage()) {
                 rounds.recordTurn(turn.result().next().at(), now);
             }
@@ -375,6 +368,16 @@ public final class TurnLoop<S> {
             public void withdrawn(long token) {
                 link.attempts.withdrawn.add(token); // at once, because Workers.pause may return before the next step
                 events.execute(link::cancelWithdrawn);
+            }
+
+            @Override
+            public boolean takesPipelines() {
+                return factory.usesPipelines();
+            }
+
+            @Override
+            public void endPipelines() {
+                link.pipelinesEndedUpTo = tokenOfExchange;
             }
 
             @Override

@@ -54,7 +54,7 @@ final class TurnThreads {
 
     private long endedAt;
 
-    /** {@code wakeLoop} is called when a thread has no more turns, and after each {@linkplain RunningTurn#isUrgent urgent} result. */
+    /** {@code wakeLoop} is called when a thread has no more turns, and when an attempt ends with an {@linkplain RunningTurn#isUrgent urgent} result. */
     TurnThreads(int limit, Executor threads, PoolLimit pools, Runnable wakeLoop) {
         this.pools = pools;
         this.limit = limit;
@@ -74,9 +74,11 @@ final class TurnThreads {
     @Nullable
     RunningTurn<?> pollEnded(long now) {
         RunningTurn<?> turn = ended.poll();
-        if (turn != null) {
+        // A pipeline counts as one turn, because the queue waits for all its messages
+        if (turn != null && !turn.result().continues()) {
+            turn.control.abandon(); // matters only if an error keeps the link from taking the result
             endedAt = now;
-            nanosPerTurn += (turn.nanos() - nanosPerTurn) / averagedTurns;
+            nanosPerTurn += (turn.attemptNanos() - nanosPerTurn) / averagedTurns;
             averagedTurns = Math.min(AVERAGED_TURNS, averagedTurns + WINDOW_GROWTH);
         }
         return turn;
@@ -123,19 +125,10 @@ final class TurnThreads {
         starting.decrementAndGet();
         RunningTurn<?> turn = null;
         try (PoolTicket ticket = pools.openTicket()) {
-            for (turn = queued.poll(); turn != null; turn = queued.poll()) {
-                queuedCount.decrementAndGet();
-                cleaner.clear();
-                boolean hasResult = turn.run(ticket);
-                if (ticket != null) {
-                    ticket.endTurn();
-                }
-                if (hasResult) {
-                    ended.add(turn);
-                    if (turn.isUrgent()) {
-                        wakeLoop.run();
-                    }
-                }
+            turn = takeQueued();
+            while (turn != null) {
+                RunningTurn<?> follower = run(turn, ticket);
+                turn = follower != null ? follower : takeQueued();
             }
         } finally {
             if (turn != null) {
@@ -145,5 +138,31 @@ final class TurnThreads {
             wakeLoop.run();
             MDC.clear();
         }
+    }
+
+    private @Nullable RunningTurn<?> takeQueued() {
+        RunningTurn<?> turn = queued.poll();
+        if (turn != null) {
+            queuedCount.decrementAndGet();
+        }
+        return turn;
+    }
+
+    /** Runs a turn or a message. Returns the next message of its pipeline; null if there is none. */
+    private @Nullable RunningTurn<?> run(RunningTurn<?> turn, @Nullable PoolTicket ticket) {
+        cleaner.clear();
+        boolean hasResult = turn.run(ticket);
+        if (ticket != null) {
+            ticket.endTurn();
+        }
+        if (!hasResult) {
+            return null;
+        }
+        RunningTurn<?> follower = turn.follow();
+        ended.add(turn);
+        if (follower == null && turn.isUrgent()) { // so one exchange carries the whole pipeline
+            wakeLoop.run();
+        }
+        return follower;
     }
 }

@@ -10,6 +10,7 @@ import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.turn.observation.TracePropagator;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.Pipelined;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.UnreadableStateException;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param worker supplies the bean lazily, because the bean may inject {@link Workers} itself
  * @param messages null unless the bean is a {@link Receiver}
+ * @param isPipelined whether the bean is {@link Pipelined}
  * @param jobs null unless the workers are recurring jobs
  */
 public record WorkerKind<S>(
@@ -40,6 +42,7 @@ public record WorkerKind<S>(
         WorkerSettings settings,
         TurnObserver observer,
         @Nullable MessageCodec messages,
+        boolean isPipelined,
         @Nullable Jobs jobs) {
     private static final int MAX_KEY_LENGTH = 200;
     private static final VarHandle TIMING = timingOfSchedule();
@@ -54,7 +57,7 @@ public record WorkerKind<S>(
             StateCodec<S> codec,
             WorkerSettings settings,
             TurnObserver observer) {
-        this(name, worker, codec, settings, observer, null, null);
+        this(name, worker, codec, settings, observer, null, false, null);
     }
 
     /** Creates a kind without observations and traces. */
@@ -68,16 +71,27 @@ public record WorkerKind<S>(
     }
 
     public WorkerKind<S> withMessages(@Nullable MessageCodec received) {
-        return new WorkerKind<>(name, worker, codec, settings, observer, received, jobs);
+        return new WorkerKind<>(name, worker, codec, settings, observer, received, isPipelined, jobs);
+    }
+
+    public WorkerKind<S> pipelined(boolean pipelined) {
+        return new WorkerKind<>(name, worker, codec, settings, observer, messages, pipelined, jobs);
     }
 
     public WorkerKind<S> withSettings(WorkerSettings changed) {
-        return new WorkerKind<>(name, worker, codec, changed, observer, messages, jobs);
+        return new WorkerKind<>(name, worker, codec, changed, observer, messages, isPipelined, jobs);
     }
 
     public WorkerKind<S> asRecurring(Map<String, WorkerSettings> knownJobs, long startedAt) {
         return new WorkerKind<>(
-                name, worker, codec, settings, observer, messages, new Jobs(Map.copyOf(knownJobs), startedAt));
+                name,
+                worker,
+                codec,
+                settings,
+                observer,
+                messages,
+                isPipelined,
+                new Jobs(Map.copyOf(knownJobs), startedAt));
     }
 
     /** Whether the workers are recurring jobs. A job that has used up its attempts skips its turn, while another worker is paused. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import dev.dispatch.testing.Refusals;
 import dev.dispatch.worker.AutoConfigureTestWorkers;
 import dev.dispatch.worker.Kind;
+import dev.dispatch.worker.Pipelined;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.TestWorkers;
 import dev.dispatch.worker.Turn;
@@ -139,6 +140,41 @@ class WorkersRegistrarTests {
         }
     }
 
+    @Pipelined
+    static class PipelinedNotes extends Generic<Append> {}
+
+    static class PipelinedBean {
+        @Bean
+        @Pipelined
+        Receiver<String, Append> other() {
+            return new Generic<Append>();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {PipelinedNotes.class, PipelinedBean.class})
+    void classOrBeanMethodCanBePipelined(Class<?> bean) {
+        runner.withUserConfiguration(NoteWorker.class, bean)
+                .run(context -> assertThat(WorkerBean.findAll(context.getBeanFactory()))
+                        .map(WorkerBean::isPipelined)
+                        .containsExactly(false, true));
+    }
+
+    static class HiddenPipelined {
+        @Bean
+        Receiver<String, Append> other() {
+            return new PipelinedNotes();
+        }
+    }
+
+    static class PipelinedWithoutMessages {
+        @Bean
+        @Pipelined
+        Worker<String> other() {
+            return (state, turn) -> state;
+        }
+    }
+
     static class Unscheduled extends Generic<Append> {
         @Override
         public String turn(String state, Turn turn) {
@@ -171,6 +207,8 @@ class WorkersRegistrarTests {
                 arguments(NoWorker.class, "is no Worker"),
                 arguments(HiddenKind.class, "hides its @Kind"),
                 arguments(HiddenReceiver.class, "hides the type of its messages"),
+                arguments(HiddenPipelined.class, "hides its @Pipelined"),
+                arguments(PipelinedWithoutMessages.class, "is @Pipelined, but takes no messages"),
                 arguments(Generic.class, "must declare the type of its messages"),
                 arguments(Unscheduled.class, "Override schedule()"),
                 arguments(HiddenUnscheduled.class, "Override schedule()"),

@@ -109,8 +109,7 @@ class RosterCountTests {
     }
 
     private void exchange() {
-        Exchange.Request request =
-                Exchange.Request.of(Set.of(PROCESS), 3, Option.TAKES_SUSPECT);
+        Exchange.Request request = Exchange.Request.of(Set.of(PROCESS), 3, Option.TAKES_SUSPECT);
         Placement here = new Placement(PROCESS, "", Instant.ofEpochMilli(now));
         TurnResults results = TurnResults.of(running.stream().map(this::result).toList());
         nextToken += 4;

@@ -101,12 +101,12 @@ class WorkerRosterTests {
                         "web-1",
                         limit > 0
                                 ? Exchange.Request.of(processes, limit, option -> switch (option) {
- case IN_MINORITY -> isOutnumbered;
- case TAKES_SUSPECT -> takesSuspect;
- case AWAITS_STORE -> awaitsStore;
- case AWAITS_CALLS -> awaitsCalls;
- default -> false;
-})
+                                    case IN_MINORITY -> isOutnumbered;
+                                    case TAKES_SUSPECT -> takesSuspect;
+                                    case AWAITS_STORE -> awaitsStore;
+                                    case AWAITS_CALLS -> awaitsCalls;
+                                    default -> false;
+                                })
                                 : null,
                         nextToken,
                         TurnResults.of(results),

@@ -16,6 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,31 @@ class KeyLookupsTests {
         await().until(() -> answers.size() == turns.size());
         assertThat(answers).allSatisfy((key, isUsed) -> assertThat(isUsed).isEqualTo(key == 7));
         assertThat(connections).hasValueLessThanOrEqualTo(2);
+    }
+
+    @Test
+    void prefetchedKeysShareTheNextQuery() {
+        mayConnect.complete(true);
+
+        List<LongPredicate> lookups = IntStream.range(0, 128)
+                .mapToObj(key -> keys.prefetch("sites", "Ada", String.valueOf(key)))
+                .toList();
+
+        assertThat(IntStream.range(0, 128).filter(key -> lookups.get(key).test(8)))
+                .containsExactly(7);
+        assertThat(lookups.get(7).test(9)).as("after its expiry").isFalse();
+        assertThat(connections).hasValue(1);
+    }
+
+    @Test
+    void prefetchedKeyIsLookedUpAgainIfTheQueryOfAnotherHasFailed() {
+        mayConnect.complete(true);
+        failures.set(2);
+        LongPredicate prefetched = keys.prefetch("sites", "Ada", "7");
+
+        assertThatThrownBy(() -> contains(1)).isInstanceOf(StoreException.class);
+
+        assertThat(prefetched.test(1)).isTrue();
     }
 
     @Test

@@ -81,6 +81,7 @@ final class LoopFixture {
     final List<RosterNews> news = new ArrayList<>();
     long now = VirtualTime.START;
     int exchanges;
+    boolean losesExchanges;
     Action onTurn = turn -> {};
     Action onMessage = turn -> {};
     Runnable afterExchange = () -> {};
@@ -150,6 +151,9 @@ final class LoopFixture {
         when(client.rosters().sweep(any())).thenReturn(CompletableFuture.completedStage(reports));
         when(client.rosters().exchange(anyInt(), any(), any())).then(call -> {
             exchanges++;
+            if (losesExchanges) {
+                return new CompletableFuture<>();
+            }
             WorkerRoster target = Objects.requireNonNull(rosters.get(call.<Integer>getArgument(0)));
             Exchange.Answer answer = target.exchange(call.getArgument(1), call.getArgument(2));
             afterExchange.run();

@@ -28,7 +28,6 @@ import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
-import dev.dispatch.engine.model.value.RosterNews;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
@@ -223,8 +222,7 @@ class TurnLoopTests {
                 IntStream.range(0, 8).boxed().collect(Collectors.toMap(key -> key, key -> new SweepReport(1, 0, true)));
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(rosters));
         when(client.rosters().own()).thenReturn(rosters.keySet());
-        Exchange.Answer backlog =
-                new Exchange.Answer(List.of(), new long[0], 0, Roster.NEVER, 0, false, false, 0, true, RosterNews.NONE);
+        Exchange.Answer backlog = Exchange.Answer.withoutTurns(new long[0], 0, 0);
         // Each roster answers once. Its second exchange stays in flight, and so keeps the threads that it has reserved
         Set<Integer> answered = new HashSet<>();
         List<Integer> reserved = new ArrayList<>();
@@ -431,21 +429,18 @@ class TurnLoopTests {
 
     @Test
     void loadedRosterIsAskedForTurns() {
-        assertThat(requestAfter(LOADED))
-                .isEqualTo(Exchange.Request.of(Set.of(PROCESS), 256));
+        assertThat(requestAfter(LOADED)).isEqualTo(Exchange.Request.of(Set.of(PROCESS), 256));
     }
 
     @Test
     void rosterThatIsNotLoadedIsAskedForNoTurns() {
-        assertThat(requestAfter(Map.of()))
-                .isEqualTo(Exchange.Request.of(Set.of(PROCESS), 0));
+        assertThat(requestAfter(Map.of())).isEqualTo(Exchange.Request.of(Set.of(PROCESS), 0));
     }
 
     @Test
     void suspendedInstanceTakesNoTurnsAndTellsItsRostersThatItMayBeOutnumbered() {
         isSuspended = true;
-        assertThat(requestAfter(LOADED))
-                .isEqualTo(Exchange.Request.of(Set.of(PROCESS), 0, Option.IN_MINORITY));
+        assertThat(requestAfter(LOADED)).isEqualTo(Exchange.Request.of(Set.of(PROCESS), 0, Option.IN_MINORITY));
     }
 
     @ParameterizedTest

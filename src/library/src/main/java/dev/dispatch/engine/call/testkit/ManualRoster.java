@@ -172,8 +172,7 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
     }
 
     private Exchange.Answer exchange(int limit, List<TurnResult> results) {
-        Exchange.Request request =
-                Exchange.Request.of(Set.of(PROCESS), limit, Option.TAKES_SUSPECT);
+        Exchange.Request request = Exchange.Request.of(Set.of(PROCESS), limit, Option.TAKES_SUSPECT);
         Exchange.Answer answer = roster.exchange(
                 new Exchange(
                         new Placement(PROCESS, "", clock.now()),

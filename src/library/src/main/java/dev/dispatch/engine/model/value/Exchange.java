@@ -1,9 +1,11 @@
 package dev.dispatch.engine.model.value;
 
+import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -147,6 +149,7 @@ public record Exchange(
      * @param awaitsSave whether a due turn waits for the store
      * @param recordedAt the number of the mark that the store should have before these turns begin; 0 if they need not wait
      * @param isAtHome false if the roster is elsewhere or not loaded; then it has no {@link Watcher}
+     * @param pipelines for names in {@code due}, the further messages with which their attempts may go on
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Answer(
@@ -159,15 +162,31 @@ public record Exchange(
             boolean awaitsSave,
             long recordedAt,
             boolean isAtHome,
-            RosterNews news) {
+            RosterNews news,
+            Map<String, List<Envelope>> pipelines) {
+        /** An answer to a process that is not the home. */
         public Answer(long[] revoked) {
-            this(List.of(), revoked, Roster.NEVER, Roster.NEVER, Roster.NEVER, false, false, 0, false, RosterNews.NONE);
+            this(revoked, Roster.NEVER, Roster.NEVER, false);
+        }
+
+        private Answer(long[] revoked, long nextTurnAt, long waitingSince, boolean isAtHome) {
+            this(
+                    List.of(),
+                    revoked,
+                    nextTurnAt,
+                    Roster.NEVER,
+                    waitingSince,
+                    false,
+                    false,
+                    0,
+                    isAtHome,
+                    RosterNews.NONE,
+                    Map.of());
         }
 
         /** An answer to the home that hands out nothing. */
         public static Answer withoutTurns(long[] revoked, long nextTurnAt, long waitingSince) {
-            return new Answer(
-                    List.of(), revoked, nextTurnAt, Roster.NEVER, waitingSince, false, false, 0, true, RosterNews.NONE);
+            return new Answer(revoked, nextTurnAt, waitingSince, true);
         }
 
         /** This answer with news, and with the time at which the roster needs an exchange even if no turn is due. */
@@ -182,7 +201,8 @@ public record Exchange(
                     awaitsSave,
                     recordedAt,
                     isAtHome,
-                    latest);
+                    latest,
+                    pipelines);
         }
     }
 
@@ -199,6 +219,14 @@ public record Exchange(
 
         /** The attempt with this token must not begin any more, because its worker was paused or terminated. */
         void withdrawn(long token);
+
+        /** Whether the answer to this exchange may have {@link Answer#pipelines}. */
+        default boolean takesPipelines() {
+            return false;
+        }
+
+        /** The attempts that were handed out so far must not go on with further messages. */
+        default void endPipelines() {}
 
         /** The roster has moved, or another object takes its place. No more calls follow. */
         void replaced();

@@ -4,6 +4,7 @@ import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Rejections;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,18 @@ public record TurnResult(
     /** Whether the worker has rejected a message on purpose. Ask only for the result of a message. */
     public boolean isRejection() {
         return outcome == Outcome.GAVE_UP && Rejections.reasonOf(failure) != null;
+    }
+
+    /** See {@link TurnEffects#continues}. */
+    public boolean continues() {
+        return effects != null && effects.continues();
+    }
+
+    /** This result, for an attempt that has gone on with the next message. */
+    public TurnResult continued() {
+        TurnEffects own = Objects.requireNonNullElse(effects, TurnEffects.NONE);
+        TurnEffects more = new TurnEffects(own.followUps(), own.key(), own.successor(), true);
+        return new TurnResult(name, token, turnKey, state, next, failure, outcome, tookMillis, trace, cause, more);
     }
 
     public boolean belongsTo(WorkerEntry.@Nullable Attempt attempt) {

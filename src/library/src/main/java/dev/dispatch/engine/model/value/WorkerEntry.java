@@ -146,7 +146,7 @@ public record WorkerEntry(
      * @param turnKey a hash of what the attempt starts from: the turn, the state and the message
      * @param process the process that runs the attempt
      * @param dueAt the deadline of this attempt. For a message, that of the next scheduled attempt
-     * @param since when the roster handed it out
+     * @param since when the roster handed it out, plus the time of the earlier messages of its pipeline
      * @param trace see {@link NewWorker#trace}; null after the first turn
      * @param message the message to handle; null for a scheduled turn
      * @param isRepeat whether the roster has the idempotency key of the message. If not, the store may still have it
@@ -302,6 +302,35 @@ public record WorkerEntry(
      */
     public long dueSince(long dueAt) {
         return Math.max(dueAt, version);
+    }
+
+    /**
+     * This entry while a pipeline handles its next message. The roster and the thread of the attempt both call this
+     * method. If they disagree about that message, their keys differ, and the roster refuses all further results.
+     *
+     * @param last the attempt of the message that has this result
+     */
+    public WorkerEntry continuedWith(Envelope next, Attempt last, TurnResult result) {
+        byte[] present = Objects.requireNonNullElse(result.state(), state);
+        long turnKey = Mark.mix(
+                Mark.mix(last.turnKey, checksumWith(present)), next.id().getLeastSignificantBits());
+        long since = last.since + result.tookMillis();
+        String trace = next.message().trace();
+        return new WorkerEntry(
+                present,
+                version,
+                lastDueAt,
+                tookMillis,
+                holds,
+                runs,
+                paused,
+                crashes,
+                failure,
+                new Attempt(last.token, turnKey, last.process, last.host, last.dueAt, since, trace, next, false),
+                schedule,
+                plannedAt,
+                edit,
+                history);
     }
 
     /** Must only be called while the worker is running. */
