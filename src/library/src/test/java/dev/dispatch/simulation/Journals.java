@@ -94,10 +94,12 @@ final class Journals {
                     .reduce((earlier, later) -> later)
                     .orElseThrow();
         }
-        Journal.Step step = step(world.workers.origin(worker));
-        if (step != null && step.state().stamp() != SimulatedWorkers.stamp(old)) {
-            world.messages.committed(replica.journal, step);
-            replica.journal = replica.journal.plus(step);
+        for (Origin state : world.workers.committedTogether(world.workers.origin(old), world.workers.origin(worker))) {
+            Journal.Step step = step(state);
+            if (step != null && state.stamp() != SimulatedWorkers.stamp(old)) {
+                world.messages.committed(replica.journal, step);
+                replica.journal = replica.journal.plus(step);
+            }
         }
     }
 }

@@ -9,6 +9,7 @@ import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.TurnEffects;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.registry.RosterCommand;
@@ -64,6 +65,10 @@ record MessageBugs(WorkerSimulation world) {
         } else if (world.bug == PlantedBug.MESSAGE_DELAYS_THE_TURN && outcome == TurnResult.Outcome.COMPLETED) {
             next = later;
         }
+        TurnEffects effects = result.effects();
+        if (world.bug == PlantedBug.PIPELINE_IS_NOT_REPORTED && effects != null) {
+            effects = new TurnEffects(effects.followUps(), effects.key(), effects.successor());
+        }
         return new TurnResult(
                 result.name(),
                 result.token(),
@@ -75,7 +80,7 @@ record MessageBugs(WorkerSimulation world) {
                 result.tookMillis(),
                 result.trace(),
                 result.cause(),
-                result.effects());
+                effects);
     }
 
     /** Replaces the answer to an exchange. */

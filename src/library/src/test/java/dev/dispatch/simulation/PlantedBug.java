@@ -116,7 +116,10 @@ enum PlantedBug {
     MESSAGE_IS_RETRIED_FOREVER(Invariant.MAILBOX_DRAINS, FaultScript.KEY_REPEATS_BEFORE_SAVE, 1),
 
     /** Each message moves the scheduled turn. */
-    MESSAGE_DELAYS_THE_TURN(Invariant.MESSAGES_AND_TURNS_GO_ON, FaultScript.SENDERS_NEVER_PAUSE, 1);
+    MESSAGE_DELAYS_THE_TURN(Invariant.MESSAGES_AND_TURNS_GO_ON, FaultScript.SENDERS_NEVER_PAUSE, 1),
+
+    /** A roster does not learn that an attempt has gone on with the next message, as if it had an older version. */
+    PIPELINE_IS_NOT_REPORTED(Invariant.ONE_ATTEMPT_AT_A_TIME, FaultScript.SENDERS_NEVER_PAUSE, 2);
 
     final @Nullable Invariant breaks;
 

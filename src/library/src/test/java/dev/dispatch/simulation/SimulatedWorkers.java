@@ -85,6 +85,10 @@ final class SimulatedWorkers {
             return "#" + stamp;
         }
 
+        boolean isFrom(@Nullable Long attempt) {
+            return token != null && token.equals(attempt);
+        }
+
         boolean follows(Origin other) {
             return stamp == other.stamp || (parent != null && stamp > other.stamp && parent.follows(other));
         }
@@ -143,6 +147,20 @@ final class SimulatedWorkers {
 
     Origin origin(State state) {
         return origins.get(state.stamp());
+    }
+
+    /**
+     * The states that one commit makes, if it leads from {@code old} to {@code last}; the oldest first. Only a pipeline
+     * makes several, and they all come from one attempt.
+     */
+    List<Origin> committedTogether(Origin old, Origin last) {
+        List<Origin> states = new ArrayList<>(List.of(last));
+        for (Origin state = last.parent();
+                world.isPipelined && state != null && state.stamp() > old.stamp() && state.isFrom(last.token());
+                state = state.parent()) {
+            states.add(0, state);
+        }
+        return states;
     }
 
     State first(SimulatedInstance instance, Role role) {
@@ -205,7 +223,9 @@ final class SimulatedWorkers {
             }
         };
         WorkerKind<State> kind = new WorkerKind<>(KIND, () -> worker, CODEC, world.scenario.settings());
-        return world.scenario.targets().isEmpty() ? kind : kind.withMessages(MESSAGES);
+        return world.scenario.targets().isEmpty()
+                ? kind
+                : kind.withMessages(MESSAGES).pipelined(world.isPipelined);
     }
 
     private State take(SimulatedInstance instance, State state, Turn turn) throws InterruptedException {

@@ -24,7 +24,23 @@ import org.jspecify.annotations.Nullable;
 /** Checks each attempt of a turn, and each change of a worker at the owner of its roster. */
 final class TurnChecker {
 
-    private record Run(SimulatedInstance instance, String name, long token) {}
+    /** The messages of a pipeline share their token, so a run also has the id of its message; null for a turn. */
+    private record Run(
+            SimulatedInstance instance,
+            String name,
+            long token,
+            @Nullable UUID message) {
+        Run(SimulatedInstance instance, Turn turn) {
+            this(instance, turn.name(), TurnInternals.token(turn), TurnInternals.messageId(turn));
+        }
+
+        boolean isOf(WorkerEntry.Attempt attempt) {
+            return token == attempt.token()
+                    && Objects.equals(
+                            message,
+                            attempt.message() == null ? null : attempt.message().id());
+        }
+    }
 
     private final WorkerSimulation world;
     private final Map<Long, WorkerSnapshot> handedOut = new HashMap<>();
@@ -78,7 +94,8 @@ final class TurnChecker {
         Origin state = world.workers.origin(worker);
         boolean isNew = state.stamp() != parent.stamp();
         boolean isTurn = isNew && state.token() != null && !WorkerEntry.of(old).isReceiving();
-        world.require(Invariant.COMMIT_FOLLOWS_ITS_STATE, !isNew || parent.equals(state.parent()), both);
+        Origin next = world.workers.committedTogether(parent, state).get(0);
+        world.require(Invariant.COMMIT_FOLLOWS_ITS_STATE, !isNew || parent.equals(next.parent()), both);
         world.require(Invariant.RETRY_KEEPS_ITS_ID, worker.turns() == old.turns() + (isTurn ? 1 : 0), both);
         world.require(
                 Invariant.VERSION_NEVER_FALLS,
@@ -103,8 +120,7 @@ final class TurnChecker {
                     Invariant.LEAVE_REPEATS_NO_TURN,
                     worker.name(),
                     succeededInDrain.stream()
-                            .noneMatch(run -> run.token() == ended.token()
-                                    && (run.instance().hasDrained || run.instance().isAlive)),
+                            .noneMatch(run -> run.isOf(ended) && (run.instance().hasDrained || run.instance().isAlive)),
                     both);
         }
         if (after.crashes() > before.crashes()) {
@@ -138,8 +154,10 @@ final class TurnChecker {
         WorkerSnapshot worker = Objects.requireNonNull(handedOut.get(TurnInternals.token(turn)));
         Supplier<String> details = () -> describe(worker);
         requireApart(Invariant.ONE_ATTEMPT_AT_A_TIME, name, !isRunning(name), details);
-        running.add(new Run(instance, name, TurnInternals.token(turn)));
-        committed.computeIfAbsent(name, key -> new ArrayList<>()).add(state);
+        running.add(new Run(instance, turn));
+        if (!world.isPipelined || !state.isFrom(TurnInternals.token(turn))) { // a pipeline runs ahead of its commits
+            committed.computeIfAbsent(name, key -> new ArrayList<>()).add(state);
+        }
         world.saves.began(name, state);
         String id = turn.id();
         String payload = message != null
@@ -163,7 +181,7 @@ final class TurnChecker {
 
     void ended(SimulatedInstance instance, Turn turn, boolean hasSucceeded) {
         world.log("%s ends %s, %s", instance, turn.name(), hasSucceeded ? "completed" : "failed");
-        Run run = new Run(instance, turn.name(), TurnInternals.token(turn));
+        Run run = new Run(instance, turn);
         running.remove(run);
         kills = turn.name().equals(Role.KILLER.name()) ? 0 : kills;
         if (hasSucceeded && instance.isLeaving) {

@@ -51,6 +51,10 @@ final class WorkerSimulation {
     final SplittableRandom random;
     final Scenario scenario;
     final PlantedBug bug;
+
+    /** Whether the kind is {@code @Pipelined}, as it is for each even seed. */
+    final boolean isPipelined;
+
     final Set<Integer> keys = new TreeSet<>();
 
     /** Those that have not ended. */
@@ -103,6 +107,7 @@ final class WorkerSimulation {
         this.random = new SplittableRandom(seed);
         this.scenario = script == null ? Scenario.of(random) : script.scenario(random);
         this.bug = bug;
+        this.isPipelined = seed % 2 == 0;
         this.trace = trace;
         IntStream.range(0, scenario.rosters()).forEach(keys::add);
     }
@@ -127,7 +132,7 @@ final class WorkerSimulation {
     }
 
     private void startCluster() {
-        log("%s", scenario);
+        log("%s%s", scenario, isPipelined ? ", pipelined" : "");
         time.after(MAX_MILLIS, () -> time.fail(new IllegalStateException("The schedule does not end")));
         repeat(() -> SimulatedCluster.TICK_MILLIS, cluster::tick);
         repeat(() -> random.nextInt(3_000), replicas::checkBackups);

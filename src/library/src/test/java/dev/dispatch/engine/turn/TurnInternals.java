@@ -3,6 +3,7 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.grid.cluster.Meters;
@@ -51,6 +52,12 @@ public final class TurnInternals {
 
     public static long token(Turn turn) {
         return ((RunningTurn<?>) turn).token();
+    }
+
+    /** Null for a scheduled turn. */
+    public static @Nullable UUID messageId(Turn turn) {
+        Message message = ((RunningTurn<?>) turn).message();
+        return message == null ? null : message.id();
     }
 
     /** Reviews the schedules in one roster, as a process does that is alone after a deploy. */
