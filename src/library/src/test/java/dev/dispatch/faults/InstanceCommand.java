@@ -93,7 +93,7 @@ final class InstanceCommand {
         }
     }
 
-    private static void execute(List<String> command, Path log) throws IOException {
+    static void execute(List<String> command, Path log) throws IOException {
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

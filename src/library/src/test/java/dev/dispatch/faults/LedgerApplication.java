@@ -33,12 +33,14 @@ import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.ResolvableType;
 import org.springframework.jdbc.core.JdbcTemplate;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The application that suffers the faults, in a process of its own. It reports its turns through the {@link HarnessPipe}. */
 @EnableAutoConfiguration
+@Import(Tallies.class)
 class LedgerApplication {
     /** These workers take two turns a second. All others are idle. */
     static final List<String> LEDGERS =
@@ -161,10 +163,17 @@ class LedgerApplication {
                         " ",
                         new JdbcTemplate(pool)
                                 .query(
-                                        "SELECT name, state FROM dispatch_workers WHERE ended_at IS NULL",
+                                        "SELECT name, state FROM dispatch_workers WHERE kind = 'ledgers' AND ended_at IS NULL",
                                         (row, index) -> facts(
                                                 row.getString(1),
                                                 JsonMapper.shared().readValue(row.getString(2), Ledger.class))));
+            case "state-contains" ->
+                new JdbcTemplate(pool)
+                        .queryForList(
+                                "SELECT state FROM dispatch_workers WHERE name = ?", String.class, arguments.get(0))
+                        .toString()
+                        .contains(arguments.get(1));
+            case "tally" -> context.getBean(Tallies.class).answer(arguments);
             case "replicas" -> replicas(HarnessPipe.member(), arguments.get(0));
             case "inject" -> FaultyConnection.inject(FaultyConnection.Fault.valueOf(arguments.get(0)));
             case "resume" -> FaultyConnection.resume();

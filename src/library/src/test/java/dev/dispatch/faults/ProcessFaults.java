@@ -27,7 +27,7 @@ record ProcessFaults(Run run, Cluster cluster, Row row) {
         killAndRestart(run.majority(), RECOVERY);
     }
 
-    private void killAndRestart(List<Instance> victims, int limit) throws IOException {
+    void killAndRestart(List<Instance> victims, int limit) throws IOException {
         killAndRecover(victims, limit);
         long restart = currentTimeMillis();
         cluster.start(hosts(victims));

@@ -70,6 +70,10 @@ final class Run {
         return new DatabaseFaults(this, cluster, row);
     }
 
+    PipelineFaults pipelines() {
+        return new PipelineFaults(this, cluster, row);
+    }
+
     /** Lets clients work for a moment. Its length varies, so that faults hit heartbeats and turns in each phase. */
     void settle() throws IOException {
         long whole = cluster.awaitWhole();

@@ -8,6 +8,7 @@ import dev.dispatch.testing.Network;
 import dev.dispatch.testing.PostgresqlServer;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.springframework.util.function.ThrowingConsumer;
 
 /** The faults. Those of the matrix run on each setup that has enough instances. Each of the others has a cluster of its own. */
@@ -54,6 +55,17 @@ enum Scenario {
     KILL_DURING_JOIN(postgresql(3), run -> run.processes().killDuringJoin()),
     STOP_DURING_JOIN(postgresql(3), run -> run.processes().stopDuringJoin()),
     DRAIN_DURING_JOIN(postgresql(3), run -> run.processes().drainDuringJoin()),
+    PIPELINE_KILL_ONE(
+            postgresql(3),
+            run -> run.pipelines().during(senders -> run.processes().killOne())),
+    PIPELINE_KILL_ALL(
+            postgresql(3),
+            run -> run.pipelines().during(senders -> run.processes().restartAll(true))),
+    PIPELINE_CUT_OFF(
+            postgresql(3),
+            run -> run.pipelines().during(senders -> run.network().cutOff(true))),
+    PIPELINE_CRASH(postgresql(3), run -> run.pipelines().crashInPipeline()),
+    PIPELINE_RELEASE_JOINS(postgresql(3), run -> run.pipelines().during(run.pipelines()::joinRelease)),
     DEFAULT_DISCOVERY(
             postgresql(1, Scenario.DEFAULT),
             run -> run.network().refuse(false, "dispatch.cluster.discovery", Scenario.DEFAULT)),
@@ -96,9 +108,19 @@ enum Scenario {
         return setups.size() > 1;
     }
 
-    /** Whether the fault times the start of a whole cluster, which keeps all processors busy. */
-    boolean isColdStart() {
-        return this == KILL_ALL || this == SIMULTANEOUS_START || this == KILL_ALL_NEW_ADDRESSES;
+    /** Whether the fault keeps all processors busy, by the start of a whole cluster or by a busy worker. */
+    boolean needsAllProcessors() {
+        return this == KILL_ALL || this == SIMULTANEOUS_START || this == KILL_ALL_NEW_ADDRESSES || hasPipelines();
+    }
+
+    boolean hasPipelines() {
+        return name().startsWith("PIPELINE_");
+    }
+
+    /** Adds the kind {@link Tallies} to the command of an instance. */
+    static List<String> pipelined(List<String> command) {
+        return Stream.concat(command.stream(), Stream.of("--spring.profiles.active=" + Tallies.PROFILE))
+                .toList();
     }
 
     String title() {

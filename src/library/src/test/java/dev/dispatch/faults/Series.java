@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Faults that one cluster suffers one after the other. */
 record Series(Setup setup, List<Scenario> scenarios) {
-    /** A cold start holds the write lock, so that it has the processors for itself. Other faults mostly wait, and run side by side. */
+    /** A busy fault holds the write lock, so that it has the processors for itself. Other faults mostly wait, and run side by side. */
     private static final ReadWriteLock PROCESSORS = new ReentrantReadWriteLock(true);
 
     /** One series for each of these setups of the matrix, and one for each scenario outside the matrix. */
@@ -45,12 +45,13 @@ record Series(Setup setup, List<Scenario> scenarios) {
         while (!remaining.isEmpty()) {
             Row first = remaining.element();
             String folder = "%s-%s-%d".formatted(setup.title(), first.scenario().title(), first.get(Count.RUNS) + 1);
-            try (Cluster cluster = new Cluster(setup, java, logs.resolve(folder))) {
+            List<String> command = first.scenario().hasPipelines() ? Scenario.pipelined(java) : java;
+            try (Cluster cluster = new Cluster(setup, command, logs.resolve(folder))) {
                 cluster.start(setup.instances(), setup.settings().toArray(String[]::new));
                 boolean isWhole = true;
                 while (isWhole && !remaining.isEmpty()) {
                     Row row = remaining.remove();
-                    Lock lock = row.scenario().isColdStart() ? PROCESSORS.writeLock() : PROCESSORS.readLock();
+                    Lock lock = row.scenario().needsAllProcessors() ? PROCESSORS.writeLock() : PROCESSORS.readLock();
                     lock.lock();
                     try {
                         isWhole = runOnce(cluster, row);
