@@ -25,7 +25,10 @@ public enum ProtocolFeature {
     DEAD_LETTER_SEARCH,
 
     /** An attempt can go on with the next message of its worker, without an exchange. */
-    PIPELINES;
+    PIPELINES,
+
+    /** A message from the outbox goes before a turn whose deadline has passed since the message was sent. */
+    MESSAGES_BEFORE_DEADLINES;
 
     /** The value of {@link MemberConfig#FEATURES} in this version. */
     static String attribute() {

@@ -21,6 +21,7 @@ import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.registry.PageRequest;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.WorkerPage;
@@ -204,6 +205,11 @@ public class KindClient<S> implements OutboxRelay.Kind {
     @Override
     public long clusterTime() {
         return Objects.requireNonNull(instances).clusterTime();
+    }
+
+    @Override
+    public boolean allKnow(ProtocolFeature feature) {
+        return Objects.requireNonNull(instances).allKnow(feature);
     }
 
     @Override

@@ -92,7 +92,7 @@ public final class MailOperations {
             return false;
         }
         mailboxes.remove(envelope);
-        changes.mailChanged(mail.intake().append(message, initial, now));
+        changes.mailChanged(mail.intake().append(message, initial, now, now));
         return true;
     }
 

@@ -53,6 +53,11 @@ public final class MessageIntake {
      * @param initial the worker to create if there is none; null to refuse the message then
      */
     public SendResult send(Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now) {
+        return send(message, initial, key, limit, now, now);
+    }
+
+    private SendResult send(
+            Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long dueAt, long now) {
         if (mailboxes.contains(message.id())) {
             // A restored database repeats rows of the outbox, and the store has only one row for each id
             return SendResult.ACCEPTED;
@@ -67,7 +72,7 @@ public final class MessageIntake {
             }
             boolean awaitsCheck =
                     key.result() == KeyCheck.Result.FAILED && workers.find(message.name()) == NameIndex.ABSENT;
-            changes.messageArrived(append(message, awaitsCheck ? null : initial, now));
+            changes.messageArrived(append(message, awaitsCheck ? null : initial, dueAt, now));
             if (awaitsCheck) {
                 home.askForExchange();
             }
@@ -82,7 +87,13 @@ public final class MessageIntake {
      * Like {@link #send}, for a sender that has committed and cannot be refused. Returns false if the mailbox is full.
      */
     public boolean forward(Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now) {
-        SendResult result = send(message, initial, key, limit, now);
+        return forward(message, initial, key, limit, now, now);
+    }
+
+    /** Forwards a message that counts as due since an earlier time, and so goes before a later turn. */
+    public boolean forward(
+            Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long dueAt, long now) {
+        SendResult result = send(message, initial, key, limit, dueAt, now);
         if (result == SendResult.NO_WORKER) {
             outcomes.giveUp(message, "There is no such worker", key, now);
         }
@@ -97,12 +108,12 @@ public final class MessageIntake {
     }
 
     /** If the worker is absent and {@code initial} is null, the message waits for {@link Succession#passOn}. */
-    Envelope append(Message message, @Nullable NewWorker initial, long now) {
+    Envelope append(Message message, @Nullable NewWorker initial, long dueAt, long now) {
         boolean creates =
                 initial != null ? succession.create(initial, now) : workers.find(message.name()) == NameIndex.ABSENT;
         Envelope.Status status =
                 creates && mailboxes.first(message.name()) == null ? Envelope.Status.CREATING : Envelope.Status.WAITING;
-        Envelope envelope = new Envelope(message, mailboxes.lastPosition() + 1, status, now);
+        Envelope envelope = new Envelope(message, mailboxes.lastPosition() + 1, status, dueAt);
         mailboxes.add(envelope);
         writer.refresh(message.name());
         return envelope;

@@ -5,6 +5,7 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.store.outbox.OutboxHolds;
 import dev.dispatch.engine.store.outbox.OutboxTable;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
@@ -14,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -49,7 +49,7 @@ final class WorkerRowLoader {
 
     /** Loads the living workers, and those that ended within the last hour; see {@link FencedTable#fill}. */
     void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver) {
-        Map<RosterId, Set<String>> held = new OutboxTable(database).heldWorkers(empty.keySet());
+        OutboxHolds holds = new OutboxTable(database).holds(empty.keySet(), now);
         Function<RosterId, WorkerRoster> rosters = id -> Objects.requireNonNull(empty.get(id));
         RosterPages.MESSAGES.<Envelope>read(
                 database,
@@ -67,8 +67,7 @@ final class WorkerRowLoader {
                 complete -> {
                     Map<RosterId, WorkerRoster> filled = new TreeMap<>();
                     complete.forEach(id -> filled.put(id, rosters.apply(id)));
-                    filled.forEach(
-                            (id, roster) -> held.getOrDefault(id, Set.of()).forEach(roster.outbox()::holdAfterLoad));
+                    filled.forEach((id, roster) -> holds.applyTo(id, roster, now));
                     receiver.accept(filled);
                 });
     }

@@ -11,19 +11,31 @@ import dev.dispatch.engine.boot.CounterApplication.Counters;
 import dev.dispatch.engine.boot.CounterApplication.Jobs;
 import dev.dispatch.engine.store.membership.Overview;
 import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.Receiver;
+import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Web and worker processes of one application. */
 @Slow
@@ -86,6 +98,56 @@ class CallerOnlyTests {
             await().until(() -> counters.find("Counter").map(Status::state).equals(Optional.of(round)));
             worker.close();
         }
+    }
+
+    record Order(Instant deadline, String status) {}
+
+    record Payment() implements WorkerMessage<Order> {}
+
+    static class Orders implements Receiver<Order, Payment> {
+        @Override
+        public Order receive(Order order, Payment payment, Turn turn) {
+            return order.status().equals("open") ? new Order(order.deadline(), "paid") : order;
+        }
+
+        @Override
+        public Order turn(Order order, Turn turn) {
+            return new Order(order.deadline(), "expired");
+        }
+
+        @Override
+        public Schedule schedule(Order order) {
+            return order.status().equals("open") ? Schedule.at(order.deadline()) : Schedule.never();
+        }
+    }
+
+    @Test
+    void paymentsThatWereCommittedInTimeWinAgainstDeadlinesThatPassWhileNoWorkerProcessRuns() {
+        Consumer<GenericApplicationContext> beans = context -> context.registerBean("orders", Orders.class);
+        var web = cluster.start(beans, WEB);
+        var worker = cluster.start(beans);
+        Workers<Order> orders = DeviceApplication.workers(web, "orders");
+        Order open = new Order(Instant.now().plus(Duration.ofDays(1)), "open");
+        List<String> names =
+                IntStream.range(0, 100).mapToObj(number -> "Order " + number).toList();
+        orders.enlist(names.stream().collect(Collectors.toMap(name -> name, name -> open)));
+        orders.enlist("Unpaid", open);
+        worker.close();
+        transactionsOf(web)
+                .executeWithoutResult(
+                        status -> names.forEach(name -> orders.onCommit().send(name, new Payment())));
+        // Lets the deadlines pass without a wait
+        long deadline = System.currentTimeMillis() + 1;
+        new JdbcTemplate(web.getBean(DataSource.class))
+                .update("UPDATE dispatch_workers SET next_turn_at = ?, planned_at = ?", deadline, deadline);
+
+        Workers<Order> restarted = DeviceApplication.workers(cluster.start(beans), "orders");
+
+        await().until(() ->
+                restarted.stream().noneMatch(order -> order.state().status().equals("open")));
+        assertThat(restarted.stream().filter(order -> order.state().status().equals("expired")))
+                .map(Status::name)
+                .containsExactly("Unpaid");
     }
 
     @Test

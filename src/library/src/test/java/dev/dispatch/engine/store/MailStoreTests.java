@@ -19,7 +19,6 @@ import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxRows;
-import dev.dispatch.engine.store.outbox.OutboxTable;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.save.FencedTable;
 import dev.dispatch.grid.roster.RosterId;
@@ -232,7 +231,6 @@ class MailStoreTests {
         new OutboxInserter(table.database(), Objects.requireNonNull(sql.getDataSource()))
                 .add(new OutboxRow(0, SITES, OutboxRow.Operation.SEND, 1, "Ada", null, ODD_MESSAGE));
 
-        OutboxTable outbox = new OutboxTable(table.database());
         List<PendingRow> rows = OutboxRows.of(table.database(), SITES);
 
         assertThat(rows)
@@ -242,9 +240,6 @@ class MailStoreTests {
         assertThat(rows).map(PendingRow::isFollowed).containsExactly(true, false, false);
         assertThat(rows.get(0).worker()).usingRecursiveComparison().isEqualTo(creating.worker());
         assertThat(rows.get(2).worker().state()).isEmpty();
-        assertThat(outbox.heldWorkers(Set.of(SITES))).isEqualTo(Map.of(SITES, Set.of("Ada")));
-        sql.update("DELETE FROM dispatch_outbox WHERE operation = 'RUN'");
-        assertThat(outbox.heldWorkers(Set.of(SITES))).isEmpty();
     }
 
     @Test

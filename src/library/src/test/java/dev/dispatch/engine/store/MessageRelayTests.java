@@ -6,16 +6,31 @@ import static org.mockito.Mockito.mock;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.schedule.At;
+import dev.dispatch.engine.model.schedule.Cron;
+import dev.dispatch.engine.model.schedule.Every;
+import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.LoggedWarnings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -63,6 +78,65 @@ class MessageRelayTests {
 
     private static List<Integer> numbers(int count) {
         return IntStream.range(0, count).boxed().toList();
+    }
+
+    /** Enlists a worker at the time 1,000, and gives it one message from some time. Now is 10,000. */
+    private static void enlistAndSend(RelayedRoster site, String name, Timing timing, long turnAt, int sentAt) {
+        Deadline first = Deadline.planned(turnAt, timing.afterEnlistment(0, 0).schedule());
+        site.roster
+                .calls()
+                .enlist(UUID.randomUUID(), NewWorkers.of(List.of(new NewWorker(name, new byte[] {'0'}, first))), 1_000);
+        site.save();
+        Message message = TestMail.message(name, sentAt);
+        site.add(List.of(new OutboxRow(0, SITES, OutboxRow.Operation.SEND, sentAt, name, null, message)));
+    }
+
+    private RelayedRoster withDeadlines() {
+        RelayedRoster site = new RelayedRoster(table, 100);
+        Timing at = At.of(Instant.ofEpochMilli(5_000));
+        enlistAndSend(site, "in time", at, 5_000, 4_999);
+        enlistAndSend(site, "just in time", at, 5_000, 5_000);
+        enlistAndSend(site, "too late", at, 5_000, 5_001);
+        enlistAndSend(site, "not due", at, 10_001, 4_000);
+        enlistAndSend(site, "first turn", at, 1_000, 999);
+        enlistAndSend(site, "every", Every.of(Duration.ofSeconds(5)), 5_000, 4_000);
+        enlistAndSend(site, "cron", Cron.of("*/5 * * * * *", ZoneOffset.UTC), 5_000, 4_000);
+        return site;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void messageThatWasSentInTimeGoesBeforeAMissedDeadline(boolean hasOlderMember) {
+        RelayedRoster site = withDeadlines();
+        site.hasOlderMember = hasOlderMember;
+
+        site.step();
+
+        assertThat(site.roster.living())
+                .hasSize(7)
+                .filteredOn(worker -> site.roster
+                                .mailOperations()
+                                .mailbox(worker.name())
+                                .iterator()
+                                .next()
+                                .dueAt()
+                        < 10_000)
+                .map(WorkerSnapshot::name)
+                .containsExactlyInAnyOrderElementsOf(hasOlderMember ? List.of() : List.of("in time", "just in time"));
+    }
+
+    @Test
+    void loadHoldsTheWorkersWhoseMessagesGoFirstAndThoseWithOtherRows() {
+        RelayedRoster site = withDeadlines();
+        site.add(OutboxRow.Operation.RUN, "every");
+        WorkerRoster loaded = WorkerRoster.stored(Mark.NONE, 2);
+
+        table.fill(Map.of(SITES, loaded), site.now, filled -> {});
+
+        assertThat(loaded.living())
+                .filteredOn(worker -> WorkerEntry.of(worker).heldUntil() > site.now)
+                .map(WorkerSnapshot::name)
+                .containsExactlyInAnyOrder("in time", "just in time", "every");
     }
 
     @Test

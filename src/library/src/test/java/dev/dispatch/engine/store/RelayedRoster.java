@@ -21,6 +21,7 @@ import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.OutboxTable;
 import dev.dispatch.engine.store.save.FencedTable;
 import dev.dispatch.engine.store.save.RosterRequests;
+import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Instant;
@@ -41,6 +42,7 @@ final class RelayedRoster implements OutboxRelay.Kind {
     final OutboxRelay relay;
     long now = 10_000;
     boolean isHeapFull;
+    boolean hasOlderMember;
 
     private final WorkerTable table;
     private final int maxMessages;
@@ -131,6 +133,11 @@ final class RelayedRoster implements OutboxRelay.Kind {
     @Override
     public long clusterTime() {
         return now;
+    }
+
+    @Override
+    public boolean allKnow(ProtocolFeature feature) {
+        return !hasOlderMember;
     }
 
     @Override

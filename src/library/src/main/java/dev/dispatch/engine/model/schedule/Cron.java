@@ -23,6 +23,8 @@ import org.springframework.util.ConcurrentLruCache;
  * saving time.
  */
 public final class Cron extends Timing {
+    static final int TYPE = 5;
+
     private record Key(String expression, ZoneId zone) {}
 
     /**
@@ -43,7 +45,7 @@ public final class Cron extends Timing {
 
     private Cron(Key key) {
         super(
-                5,
+                TYPE,
                 UUID.nameUUIDFromBytes((key.expression() + " " + key.zone().getId()).getBytes(UTF_8))
                         .getLeastSignificantBits());
         this.key = key;

@@ -8,6 +8,8 @@ import java.util.stream.Collectors;
 
 /** A turn at once, and then one in each interval. */
 public final class Every extends Timing {
+    static final int TYPE = 4;
+
     private static final long ENDLESS = FOREVER.toMillis();
     private static final long MIN_STEP_MILLIS = 250;
     private static final long MAX_STEP_MILLIS = 500;
@@ -15,7 +17,7 @@ public final class Every extends Timing {
     private final long interval;
 
     private Every(long interval) {
-        super(4, interval);
+        super(TYPE, interval);
         this.interval = interval;
     }
 

@@ -29,6 +29,12 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
         return value << TYPE_BITS | type;
     }
 
+    /** Whether the schedule with this fingerprint is {@code every} or {@code cron}, or may be because it is unknown. */
+    public static boolean mayBePeriodic(long fingerprint) {
+        long type = fingerprint & ((1 << TYPE_BITS) - 1);
+        return fingerprint == Deadline.UNKNOWN || type == Every.TYPE || type == Cron.TYPE;
+    }
+
     /** Rounds a time up to epoch milliseconds, so that no turn is due before it. */
     public static long ceilMillis(Instant time) {
         return time.plusNanos(999_999).toEpochMilli();

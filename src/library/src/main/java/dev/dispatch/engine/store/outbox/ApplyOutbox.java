@@ -16,6 +16,7 @@ import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow.Operation;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -27,8 +28,11 @@ import org.jspecify.annotations.Nullable;
  * OutboxHandler#apply}.
  *
  * @param limit of a mailbox
+ * @param keepsDeadlineOrder whether messages can go before a {@link MissedDeadline}. Needs
+ *     {@code ProtocolFeature.MESSAGES_BEFORE_DEADLINES}
  */
-public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, long clusterTime)
+public record ApplyOutbox(
+        Mark from, List<Change> changes, int limit, long now, long clusterTime, boolean keepsDeadlineOrder)
         implements WorkerCommand<long[]> {
 
     public enum Result {
@@ -109,7 +113,7 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
         }
         switch (Operation.valueOf(row.operation())) {
             case SEND -> {
-                return forward(roster.mail(), change);
+                return forward(roster, change);
             }
             case PUT -> {
                 UpdateWorker replacement = change.replacement();
@@ -128,16 +132,24 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
     }
 
     /** Neither a full mailbox nor a full heap may delay a terminate, which would turn the message into a dead letter anyway. */
-    private boolean forward(RosterMail mail, Change change) {
+    private boolean forward(WorkerRoster roster, Change change) {
+        RosterMail mail = roster.mail();
         PendingRow row = change.row();
         Message message = Objects.requireNonNull(row.message());
         NewWorker initial = row.worker().state().length == 0 ? null : row.worker();
-        if (mail.intake().forward(message, initial, change.key(), change.verdict() == Verdict.READY ? limit : 0, now)) {
+        int room = change.verdict() == Verdict.READY ? limit : 0;
+        if (mail.intake().forward(message, initial, change.key(), room, dueAt(roster, message), now)) {
             return true;
         }
         if (row.isTerminated() && !mail.repeats().dropRepeat(message, null, change.key(), now)) {
             mail.outcomes().giveUp(message, Succession.TERMINATED, change.key(), now);
         }
         return row.isTerminated();
+    }
+
+    /** A message goes before a turn that is due at the same time. */
+    private long dueAt(WorkerRoster roster, Message message) {
+        WorkerSnapshot worker = keepsDeadlineOrder ? roster.findAsStored(message.name()) : null;
+        return worker != null && MissedDeadline.waitsFor(worker, message.sentAt(), now) ? worker.nextTurnAt() : now;
     }
 }

@@ -9,6 +9,7 @@ import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxPage.Rest;
 import dev.dispatch.engine.store.save.Relay;
 import dev.dispatch.engine.store.save.RosterRequests;
+import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.RosterId;
@@ -66,6 +67,8 @@ public final class OutboxRelay implements Relay {
         boolean isWritable();
 
         long clusterTime();
+
+        boolean allKnow(ProtocolFeature feature);
 
         /** The size of a mailbox. */
         int maxMessages();
@@ -279,7 +282,8 @@ public final class OutboxRelay implements Relay {
                         some,
                         kind(id).maxMessages(),
                         now,
-                        kind(id).clusterTime())));
+                        kind(id).clusterTime(),
+                        kind(id).allKnow(ProtocolFeature.MESSAGES_BEFORE_DEADLINES))));
         send(commands, workers, requests);
     }
 

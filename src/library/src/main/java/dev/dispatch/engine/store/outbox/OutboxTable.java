@@ -9,13 +9,12 @@ import dev.dispatch.grid.sql.PostgresqlDialect;
 import dev.dispatch.grid.sql.StatementPipeline;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import org.springframework.jdbc.core.RowMapper;
 
 /** Reads and deletes the rows of {@code dispatch_outbox}, on the connections of the store. {@link OutboxInserter} and saves insert them. Thread-safe. */
 public final class OutboxTable {
@@ -26,6 +25,13 @@ public final class OutboxTable {
             DELETE FROM dispatch_outbox WHERE ctid = ANY (ARRAY(SELECT \
             (SELECT o.ctid FROM dispatch_outbox o WHERE o.id = r.id AND o.created_at = r.created_at AND o.name = r.name AND o.kind = r.kind) \
             FROM unnest(?::int8[], ?::int8[], ?::text[], ?::text[]) AS r (id, created_at, name, kind)))""";
+
+    /** Marks the rows of overdue workers, so that a backlog of other messages needs no memory. */
+    private static final String SELECT_HOLDS = """
+            SELECT o.id, o.kind, o.roster, o.name, o.operation, o.created_at, \
+            (SELECT CASE WHEN w.next_turn_at BETWEEN o.created_at AND ? THEN 1 END FROM dispatch_workers w \
+            WHERE w.kind = o.kind AND w.roster = o.roster AND w.name = o.name) AS is_overdue \
+            FROM dispatch_outbox o WHERE o.id > ? ORDER BY o.id""";
 
     private final Database database;
 
@@ -38,30 +44,27 @@ public final class OutboxTable {
         return database.queryByIndex(jdbc -> queries.apply(new OutboxIndex(database.dialect(), jdbc)));
     }
 
-    /** The workers of these rosters that committed rows hold. All rows but those of messages do. */
-    public Map<RosterId, Set<String>> heldWorkers(Set<RosterId> rosters) {
-        String select = "SELECT id, kind, roster, name, operation FROM dispatch_outbox WHERE id > ? ORDER BY id"
-                + database.dialect().limit(NAMES_PER_QUERY);
-        Map<RosterId, Set<String>> names = new HashMap<>();
+    /** The workers of these rosters that committed rows may hold. */
+    public OutboxHolds holds(Set<RosterId> rosters, long now) {
+        String select = SELECT_HOLDS + database.dialect().limit(NAMES_PER_QUERY);
+        OutboxHolds holds = new OutboxHolds();
+        RowMapper<Long> collector = (row, index) -> {
+            RosterId roster = new RosterId(row.getString("kind"), row.getInt("roster"));
+            boolean isMessage = row.getString("operation").equals(OutboxRow.Operation.SEND.name());
+            if (rosters.contains(roster) && !isMessage) {
+                holds.addChange(roster, row.getString("name"));
+            } else if (rosters.contains(roster) && row.getInt("is_overdue") == 1) {
+                holds.addMessage(roster, row.getString("name"), row.getLong("created_at"));
+            }
+            return row.getLong("id");
+        };
         List<Long> ids = List.of(0L);
         do {
             long after = ids.get(ids.size() - 1);
-            ids = database.queryByIndex(jdbc -> database.dialect()
-                    .committedOnly(jdbc)
-                    .query(
-                            select,
-                            (row, index) -> {
-                                RosterId roster = new RosterId(row.getString(2), row.getInt(3));
-                                if (rosters.contains(roster)
-                                        && !row.getString(5).equals(OutboxRow.Operation.SEND.name())) {
-                                    names.computeIfAbsent(roster, id -> new HashSet<>())
-                                            .add(row.getString(4));
-                                }
-                                return row.getLong(1);
-                            },
-                            after));
+            ids = database.queryByIndex(
+                    jdbc -> database.dialect().committedOnly(jdbc).query(select, collector, now, after));
         } while (ids.size() == NAMES_PER_QUERY);
-        return names;
+        return holds;
     }
 
     /** Counts the rows of all kinds, also of those that this instance lacks. Sorted by kind. */

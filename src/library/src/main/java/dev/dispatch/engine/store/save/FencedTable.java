@@ -58,7 +58,7 @@ public interface FencedTable extends StoreTable {
     Map<RosterId, Mark> marks(Set<RosterId> rosters);
 
     /**
-     * Fills empty rosters with their workers and messages. Holds the turns of workers that have rows other than messages in the outbox.
+     * Fills empty rosters with their workers and messages. Holds the workers that must wait for their rows of the outbox.
      * Passes on complete rosters after each
      * page, perhaps none. The receiver may use this table. The pages need not be consistent, because the first save of a roster checks its mark.
      */
