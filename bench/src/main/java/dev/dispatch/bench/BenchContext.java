@@ -106,8 +106,14 @@ record BenchContext(
 
     /** Waits until the compilers of a cluster rest, and logs their usage. */
     WarmUp warmUp(Cluster cluster) {
+        return warmUp(cluster, WarmUp.DEFAULT_LIMIT);
+    }
+
+    /** The same with another limit, which applies without {@code --warm-up}. */
+    WarmUp warmUp(Cluster cluster, Duration defaultLimit) {
         Compilers compilers = cluster.compilers();
-        return compilers.preferredDuring(() -> WarmUp.await(workers.warmUp(), time -> logged(compilers.watch(time))));
+        return compilers.preferredDuring(
+                () -> WarmUp.await(workers.warmUp(defaultLimit), time -> logged(compilers.watch(time))));
     }
 
     private CompilerUsage logged(CompilerUsage usage) {

@@ -25,7 +25,7 @@ final class BenchOptions {
             arity = "0..*",
             paramLabel = "SCENARIO",
             description =
-                    "Scenarios to run: start, idle, steady, create, failover, store, read or live; default: all of these. Or workers, hero-growth, footprint, faults, restart or rolling; one row of rolling is rolling-upgrade, rolling-restart or rolling-drain.")
+                    "Scenarios to run: start, idle, steady, create, failover, store, read or live; default: all of these. Or workers, messages, hero-growth, footprint, faults, restart or rolling; one row of rolling is rolling-upgrade, rolling-restart or rolling-drain.")
     private List<String> names = new ArrayList<>();
 
     @Option(
@@ -44,19 +44,22 @@ final class BenchOptions {
                     "Systems to measure; default: all. In steady, beside dispatch: pekko, scheduler. In workers: dispatch (defaults: durable calls),"
                             + " await-store, stored (await-store and acknowledge=stored), db-scheduler, dbos."
                             + " In workers, the systems run in the given order."
-                            + " If the speed of the machine drifts, alternate them: dispatch,dbos,dispatch,dbos.")
+                            + " If the speed of the machine drifts, alternate them: dispatch,dbos,dispatch,dbos."
+                            + " In messages: dispatch, pipelined (a kind with @Pipelined), rows (plain rows in PostgreSQL).")
     private List<String> peers = new ArrayList<>();
 
     @Mixin
     private final WorkerOptions workers = new WorkerOptions();
 
-    @Option(names = "--repeat", description = "Number of measurements; default: 3; 20 in restart and rolling.")
+    @Option(
+            names = "--repeat",
+            description = "Number of measurements, or of rounds in messages; default: 3; 20 in restart and rolling.")
     private @Nullable Integer repeat;
 
     @Option(
             names = "--window",
             description =
-                    "Length of a measurement; default: 30s; 3s in footprint. Warm-ups scale with it, except those that --warm-up limits.")
+                    "Length of a measurement; default: 30s; 3s in footprint; 2s in messages. Warm-ups scale with it, except those that --warm-up limits.")
     private @Nullable Duration window;
 
     @Option(
@@ -105,14 +108,25 @@ final class BenchOptions {
     /** The selected scenarios, or all. */
     List<Scenario> scenarios() {
         return (names.isEmpty() ? Scenarios.ALL.stream().map(Scenario::name) : names.stream())
-                .flatMap(name -> name.equals(Scenarios.WORKERS)
-                        ? workers.shapes().stream().map(WorkersScenario::new)
-                        : Stream.of(Scenarios.named(name)))
+                .flatMap(this::scenarios)
                 .toList();
     }
 
+    private Stream<Scenario> scenarios(String name) {
+        return switch (name) {
+            case Scenarios.WORKERS -> workers.shapes().stream().map(WorkersScenario::new);
+            case Scenarios.MESSAGES -> Stream.of(new MessagesScenario(workers.messageShapes(), workers.instances()));
+            default -> Stream.of(Scenarios.named(name));
+        };
+    }
+
     List<String> peers() {
-        List<String> known = Stream.concat(Stream.of(Peer.values()).map(Peer::toString), PeerSystem.NAMES.stream())
+        List<String> known = Stream.of(
+                        Stream.of(Peer.values()).map(Peer::toString),
+                        PeerSystem.NAMES.stream(),
+                        MessagesScenario.PEERS.stream())
+                .flatMap(names -> names)
+                .distinct()
                 .toList();
         for (String peer : peers) {
             if (!known.contains(peer)) {

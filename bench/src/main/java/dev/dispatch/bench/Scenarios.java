@@ -11,6 +11,9 @@ final class Scenarios {
     /** Stands for a scenario for each {@link Shape}. */
     static final String WORKERS = "workers";
 
+    /** Stands for a {@link MessagesScenario} with the shapes of the options. */
+    static final String MESSAGES = "messages";
+
     /** In the order in which they run. */
     static final List<Scenario> ALL = List.of(
             new StartScenario(),
@@ -45,10 +48,11 @@ final class Scenarios {
         return known.stream()
                 .filter(scenario -> scenario.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new UsageException("unknown scenario '%s'; known are %s, %s"
+                .orElseThrow(() -> new UsageException("unknown scenario '%s'; known are %s, %s, %s"
                         .formatted(
                                 name,
                                 WORKERS,
+                                MESSAGES,
                                 known.stream().map(Scenario::name).collect(Collectors.joining(", ")))));
     }
 }

@@ -14,6 +14,7 @@ import java.util.function.Function;
 record WarmUp(Duration length, boolean hasRested) {
 
     static final Column COLUMN = new Column("warmUp", "warm-up s", 0);
+    static final Duration DEFAULT_LIMIT = Duration.ofMinutes(6);
     static final String NO_REST = "not warm: the compilers did not rest";
     static final String RULE = "Warm: the compilers of all JVMs together have taken under 0.1 cores for 10 s, and"
             + " not because they had to wait for a core. As root, they have priority during the warm-up, which shortens it.";

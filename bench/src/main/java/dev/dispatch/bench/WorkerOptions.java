@@ -1,15 +1,20 @@
 package dev.dispatch.bench;
 
+import dev.dispatch.bench.cluster.Cluster;
+import dev.dispatch.bench.messages.MessageShape;
 import dev.dispatch.bench.workers.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -24,14 +29,24 @@ final class WorkerOptions {
             paramLabel = "SHAPE",
             completionCandidates = ShapeNames.class,
             description =
-                    "Tables of workers: ${COMPLETION-CANDIDATES}; default: all. A number selects one workload of a table, such as every:2.")
+                    "Tables of workers: ${COMPLETION-CANDIDATES}; default: all. A number selects one workload of a table, such as every:2."
+                            + " In messages: busy (32 callers of one worker), drain (a full mailbox), spread (32 callers of 10,000 workers),"
+                            + " transaction (500 messages in each), send (a loop), lone (one call at a time),"
+                            + " beside-busy and beside-drain (calls to other workers meanwhile); default: all.")
     private List<String> shapes = new ArrayList<>();
+
+    @Option(
+            names = "--instances",
+            split = ",",
+            paramLabel = "COUNT",
+            description = "Sizes of the clusters of Dispatch in messages, each from 1 to 5; default: 3,1.")
+    private List<Integer> instances = new ArrayList<>();
 
     @Option(
             names = "--dispatch",
             paramLabel = "NAME=CLASSPATH",
             description =
-                    "A build of Dispatch with its libraries, for workers, footprint and restart. Repeat it to compare builds, such as"
+                    "A build of Dispatch with its libraries, for workers, messages, footprint and restart. Repeat it to compare builds, such as"
                             + " --dispatch 'now=src/library/target/*:target/center/lib/*'"
                             + " --dispatch 'before=../before/src/library/target/*:../before/target/center/lib/*'; default: the first of these.")
     private Map<String, String> builds = new LinkedHashMap<>();
@@ -44,8 +59,9 @@ final class WorkerOptions {
     @Option(
             names = "--warm-up",
             description =
-                    "Longest wait for the JIT compilers to rest, at each load of workers, steady and hero-growth; default: 6m.")
-    private Duration warmUp = Duration.ofMinutes(6);
+                    "Longest wait for the JIT compilers to rest, at each load of workers, steady and hero-growth; default: 6m."
+                            + " In messages, for each cluster; default: 40s times its instances.")
+    private @Nullable Duration warmUp;
 
     @Option(
             names = "--cold-only",
@@ -85,6 +101,36 @@ final class WorkerOptions {
                         "unknown shape '%s'; known are %s".formatted(name, String.join(", ", new ShapeNames()))));
     }
 
+    List<MessageShape> messageShapes() {
+        return shapes.isEmpty()
+                ? List.of(MessageShape.values())
+                : shapes.stream().distinct().map(WorkerOptions::messageShape).toList();
+    }
+
+    private static MessageShape messageShape(String name) {
+        return Stream.of(MessageShape.values())
+                .filter(shape -> shape.toString().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new UsageException("unknown shape '%s' of messages; known are %s"
+                        .formatted(
+                                name,
+                                Stream.of(MessageShape.values())
+                                        .map(MessageShape::toString)
+                                        .collect(Collectors.joining(", ")))));
+    }
+
+    List<Integer> instances() {
+        int most = Collections.max(Cluster.SIZES);
+        for (int count : instances) {
+            if (count < 1 || count > most) {
+                throw new UsageException("--instances must be from 1 to %d, but is %d".formatted(most, count));
+            }
+        }
+        return instances.isEmpty()
+                ? List.of(Cluster.NODES, 1)
+                : instances.stream().distinct().toList();
+    }
+
     /** The class paths of Dispatch, by name. */
     Map<String, String> builds(Path project) {
         String own = project + "/src/library/target/*:" + project + "/target/center/lib/*";
@@ -99,8 +145,8 @@ final class WorkerOptions {
         return cold;
     }
 
-    Duration warmUp() {
-        return warmUp;
+    Duration warmUp(Duration byDefault) {
+        return warmUp == null ? byDefault : warmUp;
     }
 
     boolean isColdOnly() {

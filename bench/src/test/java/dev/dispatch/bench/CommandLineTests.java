@@ -2,6 +2,7 @@ package dev.dispatch.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.bench.messages.MessageShape;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.stream.Collectors;
@@ -23,6 +24,13 @@ class CommandLineTests {
         assertThat(out.toString().replaceAll("\\s+", " ")).contains(names.replace(", live", " or live"));
     }
 
+    @Test
+    void helpListsAllShapesOfMessages() {
+        line.execute("--help");
+        String help = out.toString().replaceAll("-\\s+", "-");
+        assertThat(MessageShape.values()).allSatisfy(shape -> assertThat(help).contains(shape.toString()));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "nonsense, unknown scenario",
@@ -33,6 +41,9 @@ class CommandLineTests {
         "workers --shapes=every:4, has no workload 4",
         "workers --rate=-1, must be at least 0",
         "workers --warm-up=long, is no duration",
+        "messages --shapes=every, unknown shape 'every' of messages",
+        "messages --instances=0, must be from 1 to 5",
+        "messages --instances=6, must be from 1 to 5",
         "--redraw --output=nowhere, does not exist",
         "--window=soon, is no duration",
         "--nonsense, --nonsense",

@@ -32,7 +32,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts all processes at the same time, and waits until they have formed a cluster. */
     public static Cluster start(SystemUnderTest system, Http http, Path logs, Consumer<String> progress) {
-        Ports.requireFree();
+        Ports.requireFree(system.portOffset());
         Cluster cluster = new Cluster(system, http, logs);
         try {
             long start = System.nanoTime();
@@ -52,8 +52,8 @@ public final class Cluster implements AutoCloseable {
 
     private Node startNode(int node) {
         String name = system.name() + "-" + (node + 1);
-        return Node.start(
-                name, system.machines().get(node), Ports.http(node), system.process(node), logs.resolve(name + ".log"));
+        int port = Ports.http(node) + system.portOffset();
+        return Node.start(name, system.machines().get(node), port, system.process(node), logs.resolve(name + ".log"));
     }
 
     /** Restarts a process that has ended, without waiting until it is ready. */

@@ -33,8 +33,13 @@ public final class Http {
 
     /** A POST request with a JSON body. */
     public static HttpRequest post(URI uri, String body) {
+        return post(uri, body, Duration.ZERO);
+    }
+
+    /** The same for a request that keeps the server busy for a time. */
+    public static HttpRequest post(URI uri, String body, Duration work) {
         return HttpRequest.newBuilder(uri)
-                .timeout(TIMEOUT)
+                .timeout(TIMEOUT.plus(work))
                 .header("Content-Type", "application/json")
                 .POST(BodyPublishers.ofString(body))
                 .build();

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param arguments in addition to the common ones
  * @param jvmOptions of each process
  * @param machines of the processes
+ * @param portOffset what the processes add to the usual {@link Ports}
  */
 public record PeerSystem(
         String name,
@@ -28,7 +29,8 @@ public record PeerSystem(
         String mainClass,
         List<String> arguments,
         JvmOptions jvmOptions,
-        List<Machine> machines)
+        List<Machine> machines,
+        int portOffset)
         implements SystemUnderTest {
 
     /** The names of the peers that superheroes are compared with. */
@@ -45,7 +47,14 @@ public record PeerSystem(
             JvmOptions.of("-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
 
     private PeerSystem(String name, String classPath, String mainClass, List<String> arguments, JvmOptions jvmOptions) {
-        this(name, classPath, mainClass, arguments, jvmOptions, Collections.nCopies(Cluster.NODES, Machine.LOOPBACK));
+        this(
+                name,
+                classPath,
+                mainClass,
+                arguments,
+                jvmOptions,
+                Collections.nCopies(Cluster.NODES, Machine.LOOPBACK),
+                0);
     }
 
     /** The peer with one of the {@link #NAMES}. */
@@ -60,6 +69,11 @@ public record PeerSystem(
         return new PeerSystem(name, classPath, "dev.dispatch.bench.workers.WorkersPeer", arguments, jvmOptions);
     }
 
+    /** An application that deposits into accounts. */
+    public static PeerSystem ofMessages(String name, String classPath, JvmOptions jvmOptions) {
+        return new PeerSystem(name, classPath, "dev.dispatch.bench.messages.MessagesPeer", List.of(), jvmOptions);
+    }
+
     /** The same with more arguments. */
     public PeerSystem with(String... more) {
         return new PeerSystem(
@@ -68,12 +82,18 @@ public record PeerSystem(
                 mainClass,
                 Stream.concat(arguments.stream(), Stream.of(more)).toList(),
                 jvmOptions,
-                machines);
+                machines,
+                portOffset);
     }
 
     /** The same with one process on each of these machines. */
     public PeerSystem on(List<Machine> others) {
-        return new PeerSystem(name, classPath, mainClass, arguments, jvmOptions, others);
+        return new PeerSystem(name, classPath, mainClass, arguments, jvmOptions, others, portOffset);
+    }
+
+    /** The same on other ports, so that it can run beside the systems of other slots. */
+    public PeerSystem inSlot(int slot) {
+        return new PeerSystem(name, classPath, mainClass, arguments, jvmOptions, machines, Ports.offset(slot));
     }
 
     @Override
@@ -96,9 +116,9 @@ public record PeerSystem(
                 "-cp",
                 classPath.isEmpty() ? ownClassPath() : classPath + File.pathSeparator + ownClassPath(),
                 mainClass));
-        command.addAll(List.of("--http-port", Integer.toString(Ports.http(node))));
-        command.addAll(List.of("--cluster-port", Integer.toString(Ports.cluster(node))));
-        command.addAll(List.of("--members", Ports.clusterPorts(machines.size())));
+        command.addAll(List.of("--http-port", Integer.toString(Ports.http(node) + portOffset)));
+        command.addAll(List.of("--cluster-port", Integer.toString(Ports.cluster(node) + portOffset)));
+        command.addAll(List.of("--members", Ports.clusterPorts(machines.size(), portOffset)));
         command.addAll(
                 List.of("--hosts", machines.stream().map(Machine::address).collect(Collectors.joining(","))));
         command.addAll(arguments);

@@ -7,13 +7,20 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The ports of the measured processes. All systems share them, because only one runs at a time. */
+/** The ports of the measured processes. Systems that run at the same time each add their own {@link #offset}. */
 public final class Ports {
     private static final int FIRST_HTTP = 4900;
     private static final int FIRST_CLUSTER = 4910;
     private static final int MAX_NODES = 5;
 
+    private static final int PORTS_PER_SLOT = 100;
+
     private Ports() {}
+
+    /** What a system adds to its ports. A system that runs alone has the slot 0. */
+    static int offset(int slot) {
+        return slot * PORTS_PER_SLOT;
+    }
 
     /** The HTTP port of a process. */
     public static int http(int node) {
@@ -26,8 +33,10 @@ public final class Ports {
     }
 
     /** The cluster ports of all processes, separated by commas. */
-    static String clusterPorts(int nodes) {
-        return IntStream.range(0, nodes).mapToObj(node -> "" + cluster(node)).collect(Collectors.joining(","));
+    static String clusterPorts(int nodes, int offset) {
+        return IntStream.range(0, nodes)
+                .mapToObj(node -> "" + (cluster(node) + offset))
+                .collect(Collectors.joining(","));
     }
 
     /**
@@ -36,8 +45,12 @@ public final class Ports {
      * @throws BenchException if some are in use; the message lists them
      */
     public static void requireFree() {
+        requireFree(0);
+    }
+
+    static void requireFree(int offset) {
         List<Integer> used = IntStream.range(0, MAX_NODES)
-                .flatMap(node -> IntStream.of(http(node), cluster(node)))
+                .flatMap(node -> IntStream.of(http(node) + offset, cluster(node) + offset))
                 .filter(port -> !isFree(port))
                 .sorted()
                 .boxed()

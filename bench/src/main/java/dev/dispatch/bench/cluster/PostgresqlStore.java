@@ -4,6 +4,11 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,11 +24,13 @@ import org.jspecify.annotations.Nullable;
 public final class PostgresqlStore implements HeroStore {
     private static final Path INSTALLED = Path.of("/usr/lib/postgresql");
     private static final int PORT = 4990;
+    private static final int DEFAULT_MAX_CONNECTIONS = 100;
     private static final String USER = "dispatch";
     private static final boolean ROOT = System.getProperty("user.name").equals("root");
 
     private final String address;
     private final File output;
+    private final int maxConnections;
     private @Nullable Path folder;
 
     /** A server on loopback, whose messages go to a folder. */
@@ -33,7 +40,13 @@ public final class PostgresqlStore implements HeroStore {
 
     /** A server at an address of this process. It trusts everybody in that subnet. */
     public PostgresqlStore(Path logs, String address) {
+        this(logs, address, DEFAULT_MAX_CONNECTIONS);
+    }
+
+    /** The same with another limit of connections, for several systems at once. */
+    public PostgresqlStore(Path logs, String address, int maxConnections) {
         this.address = address;
+        this.maxConnections = maxConnections;
         output = logs.resolve("postgresql.log").toFile();
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(this::close)); // the server is no child, and would outlive Ctrl-C
@@ -63,7 +76,8 @@ public final class PostgresqlStore implements HeroStore {
         }
         run(command(created, "initdb", "-A", "trust", "-U", USER, "-E", "UTF8", "--locale=C.UTF-8"));
         trustSubnet(created);
-        String options = "-c listen_addresses=%s -c unix_socket_directories= -p %d".formatted(address, PORT);
+        String options = "-c listen_addresses=%s -c unix_socket_directories= -c max_connections=%d -p %d"
+                .formatted(address, maxConnections, PORT);
         run(command(
                 created, "pg_ctl", "start", "-w", "-l", created.resolve("log").toString(), "-o", options));
         return Map.of("DISPATCH_STORE_URL", url(), "DISPATCH_STORE_USERNAME", USER);
@@ -78,11 +92,36 @@ public final class PostgresqlStore implements HeroStore {
     }
 
     private String url() {
-        return "jdbc:postgresql://%s:%d/postgres".formatted(address, PORT);
+        return url("postgres");
+    }
+
+    private String url(String database) {
+        return "jdbc:postgresql://%s:%d/%s".formatted(address, PORT, database);
     }
 
     public String urlWithUser() {
         return url() + "?user=" + USER;
+    }
+
+    /** Adds a database to the server, and returns its URL with the user. */
+    public String createDatabase(String name) {
+        execute("CREATE DATABASE " + name);
+        return url(name) + "?user=" + USER;
+    }
+
+    /**
+     * A counter of the transactions that have written, in all databases. It is exact at once, whereas the statistics of
+     * PostgreSQL lag by seconds.
+     */
+    public long writingTransactions() {
+        try (Connection connection = DriverManager.getConnection(urlWithUser());
+                Statement statement = connection.createStatement();
+                ResultSet next = statement.executeQuery("SELECT txid_snapshot_xmax(txid_current_snapshot())")) {
+            next.next();
+            return next.getLong(1);
+        } catch (SQLException e) {
+            throw new BenchException("cannot count the transactions of PostgreSQL: " + e.getMessage(), e);
+        }
     }
 
     /** Processor time of the server, with all its processes. */

@@ -13,6 +13,11 @@ public sealed interface SystemUnderTest permits DispatchCenters, PeerSystem {
     /** The machine of each process. */
     List<Machine> machines();
 
+    /** What the processes add to the usual {@link Ports}. */
+    default int portOffset() {
+        return 0;
+    }
+
     /** The command that starts one process of the cluster. */
     ProcessBuilder process(int node);
 

@@ -8,11 +8,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The HTTP API of a peer: readiness, creation of heroes, and metrics. */
 public final class PeerServer {
+    private static final Logger log = LoggerFactory.getLogger(PeerServer.class);
     private static final int THREADS = 4;
     private static final Pattern CREATION_QUERY = Pattern.compile("from=(\\d{1,9})&count=(\\d{1,9})");
 
@@ -52,6 +56,22 @@ public final class PeerServer {
         http.createContext(path, exchange -> {
             action.accept(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
             respond(exchange, new Response(200, "done\n"));
+        });
+        return this;
+    }
+
+    /** Adds a route that computes a text from the body of the request. An exception becomes a response with status 500. */
+    public PeerServer reply(String path, UnaryOperator<String> function) {
+        http.createContext(path, exchange -> {
+            String request = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            Response response;
+            try {
+                response = new Response(200, function.apply(request));
+            } catch (RuntimeException e) {
+                log.error("The request for {} has failed", path, e);
+                response = new Response(500, e + "\n");
+            }
+            respond(exchange, response);
         });
         return this;
     }

@@ -1,7 +1,5 @@
 package dev.dispatch.bench.workers;
 
-import com.hazelcast.core.Hazelcast;
-import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.bench.cluster.Cluster;
 import dev.dispatch.bench.peer.PeerOptions;
 import dev.dispatch.bench.workers.Workload.Calls;
@@ -14,19 +12,11 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -40,10 +30,6 @@ final class DispatchSystem implements WorkerSystem {
     private static final Pattern COUNTED_WORKERS = Pattern.compile("dispatch_workers_alive\\{.*} \\d");
 
     private static final String OBSERVED_TURNS = "dispatch_turn_seconds_count";
-
-    /** What an application with {@code spring-boot-starter-actuator} configures. */
-    private static final Pattern ACTUATOR = Pattern.compile(
-            "org\\.springframework\\.boot\\.(actuate|autoconfigure|health|micrometer)\\..*|.*\\.WorkersHealthConfiguration");
 
     private final Workload workload;
     private final ConfigurableApplicationContext spring;
@@ -59,19 +45,20 @@ final class DispatchSystem implements WorkerSystem {
     static WorkerSystem of(
             Application application, PeerOptions options, @Nullable Integer serverPort, @Nullable DataSource database) {
         Workload workload = application.workload();
-        ConfigurableApplicationContext spring = run(options, database, workload.calls() == Calls.SCRAPE, context -> {
-            if (workload.hasMessages()) {
-                context.registerBean(KIND, DeviceReceiver.class, () -> new DeviceReceiver(application));
-            } else if (serverPort == null) {
-                context.registerBean(KIND, DeviceWorker.class, () -> new DeviceWorker(application));
-            } else {
-                context.registerBean(KIND, CallingWorker.class, () -> new CallingWorker(serverPort));
-            }
-            application
-                    .secondKind()
-                    .ifPresent(second ->
-                            context.registerBean(SECOND_KIND, DeviceWorker.class, () -> new DeviceWorker(second)));
-        });
+        ConfigurableApplicationContext spring =
+                DispatchInstance.run(options, database, workload.calls() == Calls.SCRAPE, context -> {
+                    if (workload.hasMessages()) {
+                        context.registerBean(KIND, DeviceReceiver.class, () -> new DeviceReceiver(application));
+                    } else if (serverPort == null) {
+                        context.registerBean(KIND, DeviceWorker.class, () -> new DeviceWorker(application));
+                    } else {
+                        context.registerBean(KIND, CallingWorker.class, () -> new CallingWorker(serverPort));
+                    }
+                    application
+                            .secondKind()
+                            .ifPresent(second -> context.registerBean(
+                                    SECOND_KIND, DeviceWorker.class, () -> new DeviceWorker(second)));
+                });
         TransactionTemplate transactions =
                 database == null ? null : new TransactionTemplate(new DataSourceTransactionManager(database));
         return new DispatchSystem(spring, KIND, workload, transactions);
@@ -90,60 +77,14 @@ final class DispatchSystem implements WorkerSystem {
         this.meters = workload.calls() == Calls.SCRAPE ? spring.getBean(PrometheusMeterRegistry.class) : null;
     }
 
-    private static ConfigurableApplicationContext run(
-            PeerOptions options,
-            @Nullable DataSource database,
-            boolean hasActuator,
-            Consumer<GenericApplicationContext> kinds) {
-        return new SpringApplicationBuilder(AutoConfigured.class)
-                .web(WebApplicationType.NONE)
-                .initializers((GenericApplicationContext context) -> {
-                    kinds.accept(context);
-                    if (database != null) {
-                        context.registerBean(DataSource.class, () -> database);
-                    }
-                })
-                .properties(
-                        "spring.config.name=none",
-                        "spring.autoconfigure.exclude=" + unwantedConfigurations(hasActuator),
-                        "management.endpoints.web.exposure.include=health,prometheus",
-                        "spring.application.name=bench",
-                        "dispatch.cluster.port=" + options.members().get(0),
-                        "dispatch.bind-address=" + options.host(),
-                        "dispatch.cluster.members=" + options.hosts(),
-                        "dispatch.store.type=" + (database == null ? "none" : "application"))
-                .run();
-    }
-
-    @EnableAutoConfiguration
-    static final class AutoConfigured {}
-
-    /** The class path has all libraries of a center, which this application would not have. */
-    private static String unwantedConfigurations(boolean hasActuator) {
-        return ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
-                .filter(name -> !name.endsWith(".WorkersAutoConfiguration"))
-                .filter(name -> !(hasActuator && ACTUATOR.matcher(name).matches()))
-                .collect(Collectors.joining(","));
-    }
-
     @Override
     public WorkerSystem secondKind() {
         return new DispatchSystem(spring, SECOND_KIND, workload.secondKind().orElseThrow(), transactions);
     }
 
-    /** Also waits for migrations and backups, which the API of Dispatch does not show. */
     @Override
     public boolean isReady() {
-        return Hazelcast.getAllHazelcastInstances().stream()
-                .anyMatch(member -> countDataMembers(member) == workload.instances()
-                        && member.getPartitionService().isClusterSafe());
-    }
-
-    /** The cluster is also safe while a new instance is a lite member, before any worker has moved. */
-    private static long countDataMembers(HazelcastInstance member) {
-        return member.getCluster().getMembers().stream()
-                .filter(each -> !each.isLiteMember())
-                .count();
+        return DispatchInstance.isReady(workload.instances());
     }
 
     @Override

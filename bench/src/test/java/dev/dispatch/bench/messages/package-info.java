@@ -1,0 +1,4 @@
+@NullMarked
+package dev.dispatch.bench.messages;
+
+import org.jspecify.annotations.NullMarked;
