@@ -17,7 +17,12 @@ public interface Turn {
     /** The time for which this turn was scheduled, or at which its message was sent; the same in every attempt. */
     Instant dueAt();
 
-    /** The time since this turn first failed; zero until then. An update resets it, except for a message. */
+    /**
+     * The time since this turn first failed; zero until then. An update resets it, except for a message.
+     *
+     * <p>The time includes pauses and downtime. So to stop retrying, do the work first, and check this time only if the
+     * work has failed again.
+     */
     Duration failingFor();
 
     /** Sets when the next scheduled turn is due, instead of the schedule. Applies once, and only if this attempt succeeds. An update that changes the schedule replaces it, as does any update with {@link Schedule#once}. */

@@ -2,7 +2,6 @@ package dev.dispatch.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -148,26 +147,5 @@ class RecipeTests {
         Ride ended = rides.call("S71", new RideEnded(START.plusMillis(59_980)));
 
         assertThat(ended.minutes()).isEqualTo(1);
-    }
-
-    @Test
-    void webhookIsRetriedForADay() {
-        TestWorkers<String> calls = new TestWorkers<>(
-                (call, turn) -> {
-                    if (turn.failingFor().toDays() < 1) {
-                        log.add(turn.id());
-                        throw new IOException("Status 503");
-                    }
-                    turn.finish();
-                    return call;
-                },
-                String.class,
-                START);
-        calls.enlist("Order 7", "https://shop.example/hook");
-        calls.pass(Duration.ofHours(23));
-        assertThat(calls.find("Order 7").orElseThrow().lastFailure()).isEqualTo("IOException: Status 503");
-        calls.pass(Duration.ofHours(3));
-        assertThat(calls.find("Order 7")).isEmpty();
-        assertThat(log).hasSizeBetween(30, 40).containsOnly(log.get(0));
     }
 }
