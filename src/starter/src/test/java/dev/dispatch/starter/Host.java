@@ -73,7 +73,7 @@ enum Host {
             for (With with : With.values()) {
                 if (host == MINIMAL || with != With.CORE) {
                     modules.append("<module>%s</module>".formatted(host.module(with)));
-                    writePom(folder.resolve(host.module(with)), host.pom(with));
+                    writePom(folder.resolve(host.module(with)), host.pom(with.dependency));
                 }
             }
         }
@@ -81,10 +81,12 @@ enum Host {
         writeClassPaths(maven, folder);
     }
 
-    /** Resolves only the application's own jars, and returns them. */
-    List<Path> resolve(Path folder) throws IOException, InterruptedException {
+    /** Resolves only the application's own jars, with further ones as {@code group:artifact}, and returns them. */
+    List<Path> resolve(Path folder, String... further) throws IOException, InterruptedException {
         Path project = folder.resolve(module(With.NOTHING));
-        writePom(project, pom(With.NOTHING));
+        writePom(
+                project,
+                pom(Stream.of(further).map(each -> dependency(each, "")).collect(joining())));
         writeClassPaths(Maven.withoutDispatch(folder.resolve("repository")), project);
         return jars(folder, With.NOTHING);
     }
@@ -108,12 +110,12 @@ enum Host {
         return this + "-" + with;
     }
 
-    private String pom(With with) {
+    private String pom(String further) {
         String boot = dependency(
                 "org.springframework.boot:spring-boot-dependencies",
                 "<version>%s</version><type>pom</type><scope>import</scope>".formatted(version));
         return "<dependencyManagement><dependencies>%s</dependencies></dependencyManagement><dependencies>%s</dependencies>"
-                .formatted(boot, dependencies + with.dependency);
+                .formatted(boot, dependencies + further);
     }
 
     private static void writePom(Path folder, String content) throws IOException {

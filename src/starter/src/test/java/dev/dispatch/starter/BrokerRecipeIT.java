@@ -1,0 +1,235 @@
+package dev.dispatch.starter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Nightly;
+import dev.dispatch.testing.PostgresqlServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.web.client.HttpServerErrorException;
+import org.springframework.web.client.RestClient;
+
+/**
+ * Runs the recipe for brokers, as it stands in {@code docs/library/messages.md}, against Kafka. The broker and the
+ * application are processes with a class path of their own, so no other test downloads or configures a broker.
+ */
+@Nightly
+class BrokerRecipeIT {
+    private static final Pattern RECIPE = Pattern.compile("(?ms)^## Consume from a broker$.*?^```java$(.*?)^```$");
+    private static final Path RESOURCES = Path.of("src/starter/src/test/resources/broker");
+    private static final String CLUSTER_ID = "cGF5bWVudHMtYnJva2VyMQ";
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    /** Ada's payments exceed her mailbox by 500. */
+    private static final Map<String, Integer> PAYMENTS = Map.of("Ada", 1_500, "Bob", 200, "Cy", 100);
+
+    private static final int RECORDS = 1_800;
+
+    private static String classPath = "";
+
+    private final Path folder;
+    private final int brokerPort = FreePorts.first();
+    private final int httpPort = brokerPort + 2;
+    private final int clusterPort = brokerPort + 3;
+    private final String database = PostgresqlServer.shared().createDatabase();
+    private final JdbcTemplate jdbc =
+            new JdbcTemplate(new DriverManagerDataSource(database, PostgresqlServer.USER, PostgresqlServer.PASSWORD));
+    private final RestClient http = RestClient.create("http://127.0.0.1:" + httpPort);
+    private final List<Program> programs = new ArrayList<>();
+
+    BrokerRecipeIT(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) {
+        this.folder = folder;
+    }
+
+    @BeforeAll
+    static void compileTheRecipe(@TempDir Path project) throws IOException, InterruptedException {
+        List<Path> libraries = Host.MINIMAL.resolve(
+                project,
+                "org.springframework.boot:spring-boot-starter-jdbc",
+                "org.springframework.boot:spring-boot-starter-kafka",
+                "org.apache.kafka:kafka_2.13",
+                "org.postgresql:postgresql");
+        Path classes = Files.createDirectory(project.resolve("classes"));
+        classPath = Builds.classPath(classes, Host.JAR, libraries);
+
+        Matcher recipe = RECIPE.matcher(Files.readString(Path.of("docs/library/messages.md")));
+        assertThat(recipe.find()).as("the manual has the recipe").isTrue();
+        Path sources = Files.createDirectory(project.resolve("sources"));
+        Files.writeString(
+                sources.resolve("Payments.java"),
+                Files.readString(RESOURCES.resolve("Payments.java.txt"))
+                        .replace("// RECIPE", recipe.group(1).replaceAll("(?m)^class ", "static class ")));
+        Builds.compile(sources, classPath, classes);
+    }
+
+    /** Not the embedded broker of Spring Kafka, because that one listens on all addresses of the machine. */
+    @BeforeEach
+    void startBroker() throws IOException, InterruptedException {
+        String settings = Files.writeString(
+                        folder.resolve("broker.properties"),
+                        Files.readString(RESOURCES.resolve("broker.properties"))
+                                .replace("BROKER_PORT", String.valueOf(brokerPort))
+                                .replace("CONTROLLER_PORT", String.valueOf(brokerPort + 1)))
+                .toString();
+        String logging = "-Dlogback.configurationFile="
+                + RESOURCES.resolve("logback.xml").toAbsolutePath();
+        start(List.of(logging, "kafka.tools.StorageTool", "format", "--cluster-id", CLUSTER_ID, "--config", settings))
+                .awaitExit(0);
+        start(List.of(logging, "kafka.Kafka", settings)).awaitOutput("Kafka Server started");
+    }
+
+    @AfterEach
+    void killAll() {
+        programs.forEach(Program::close);
+    }
+
+    @Test
+    void recordsWaitForAPausedWorkerWithAFullMailbox() throws IOException {
+        startApplication();
+        post("/accounts/Ada/pause");
+
+        publishAll();
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            assertThat(consumed()).isEqualTo(RECORDS);
+            assertThat(outboxRows()).isEqualTo(500);
+            assertThat(depositsOf("Bob")).isEqualTo(paymentsOf("Bob"));
+        });
+        assertThat(depositsOf("Ada")).isEmpty();
+        post("/accounts/Ada/resume");
+
+        awaitEachDepositOnceAndInOrder();
+    }
+
+    @Test
+    void batchThatKafkaRepeatsAfterAKillCountsOnce() throws IOException {
+        Program killed = startApplication("--hang-at=700");
+        publishAll();
+        killed.awaitOutput("Hanging between the two commits");
+        int acknowledged = consumed();
+        await("deposits that Kafka will repeat").atMost(PATIENCE).until(() -> deposits() > acknowledged);
+
+        killed.close();
+        startApplication();
+
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(consumed()).isEqualTo(RECORDS - acknowledged));
+        awaitEachDepositOnceAndInOrder();
+    }
+
+    @Test
+    void batchOutlastsMoreFailuresThanSpringAllowsByDefault() throws IOException {
+        startApplication();
+        // A sequence counts the failures, because a rollback does not reset it
+        jdbc.execute("CREATE SEQUENCE inserts");
+        jdbc.execute("ALTER TABLE dispatch_outbox ADD CONSTRAINT outage CHECK (nextval('inserts') > 12)");
+
+        publishAll();
+
+        awaitEachDepositOnceAndInOrder();
+    }
+
+    private void publishAll() {
+        PAYMENTS.keySet()
+                .forEach(customer -> http.post()
+                        .uri("/accounts/{customer}/payments", customer)
+                        .body(paymentsOf(customer))
+                        .retrieve()
+                        .toBodilessEntity());
+    }
+
+    private void awaitEachDepositOnceAndInOrder() {
+        await("the logs are in " + folder)
+                .atMost(PATIENCE)
+                .during(Duration.ofSeconds(1)) // a repeat could still be in a mailbox
+                .ignoreExceptionsInstanceOf(HttpServerErrorException.class) // until the killed instance is evicted
+                .untilAsserted(this::assertEachDepositOnceAndInOrder);
+    }
+
+    private void assertEachDepositOnceAndInOrder() {
+        assertThat(outboxRows()).isZero();
+        for (String customer : PAYMENTS.keySet()) {
+            assertThat(depositsOf(customer)).as(customer).isEqualTo(paymentsOf(customer));
+        }
+    }
+
+    private int deposits() {
+        return PAYMENTS.keySet().stream()
+                .map(this::depositsOf)
+                .mapToInt(List::size)
+                .sum();
+    }
+
+    private static List<Long> paymentsOf(String customer) {
+        return LongStream.rangeClosed(1, Objects.requireNonNull(PAYMENTS.get(customer)))
+                .boxed()
+                .toList();
+    }
+
+    private List<Long> depositsOf(String customer) {
+        return List.of(get("/accounts/" + customer, Long[].class));
+    }
+
+    private int consumed() {
+        return get("/consumed", Integer.class);
+    }
+
+    private int outboxRows() {
+        return Objects.requireNonNull(jdbc.queryForObject("SELECT count(*) FROM dispatch_outbox", Integer.class));
+    }
+
+    private <T> T get(String path, Class<T> type) {
+        return Objects.requireNonNull(http.get().uri(path).retrieve().body(type));
+    }
+
+    private void post(String path) {
+        http.post().uri(path).retrieve().toBodilessEntity();
+    }
+
+    private Program startApplication(String... more) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(
+                "com.example.payments.Payments",
+                "--server.address=127.0.0.1",
+                "--server.port=" + httpPort,
+                "--spring.datasource.url=" + database,
+                "--spring.datasource.username=" + PostgresqlServer.USER,
+                "--spring.datasource.password=" + PostgresqlServer.PASSWORD,
+                "--spring.kafka.bootstrap-servers=127.0.0.1:" + brokerPort,
+                "--spring.kafka.consumer.auto-offset-reset=earliest",
+                // By default, the broker waits 45 s for a killed consumer
+                "--spring.kafka.consumer.properties.session.timeout.ms=10000",
+                "--dispatch.store.type=application",
+                "--dispatch.cluster.discovery=database",
+                "--dispatch.bind-address=127.0.0.1",
+                "--dispatch.cluster.port=" + clusterPort));
+        arguments.addAll(List.of(more));
+        Program application = start(arguments);
+        application.awaitOutput("Started Payments");
+        return application;
+    }
+
+    private Program start(List<String> more) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("-cp", classPath));
+        arguments.addAll(more);
+        Program program = Program.java(folder, arguments);
+        programs.add(program);
+        return program;
+    }
+}
