@@ -99,6 +99,30 @@ class MessageTests {
     }
 
     @Test
+    void fullMailboxWarnsAtALimitedRate(CapturedOutput output) {
+        String warning = "The mailbox of Ada (test) is full, so send and call throw MailboxFullException";
+        send("Ada", "a".repeat(1_000));
+        notes.pause("Ada");
+        assertThat(output).doesNotContain("is full");
+
+        for (int i = 0; i < 100; i++) {
+            assertThatThrownBy(() -> send("Ada", "b")).isInstanceOf(MailboxFullException.class);
+        }
+        assertThat(output.getAll().lines().filter(line -> line.contains(warning)))
+                .hasSize(10)
+                .allMatch(line -> line.contains("onCommit().send"))
+                .allMatch(line -> line.contains("dispatch.workers.test.max-messages (now 1000)"));
+        assertThat(output).containsOnlyOnce("More messages to test find a full mailbox");
+
+        notes.pass(Duration.ofMinutes(2));
+        notes.resume("Ada");
+        assertThatThrownBy(() -> notes.call("Ada", new Note("b"))).isInstanceOf(MailboxFullException.class);
+        assertThat(output.getAll().lines().filter(line -> line.contains(warning)))
+                .hasSize(11);
+        assertThat(read("Ada")).isEqualTo("a".repeat(1_000));
+    }
+
+    @Test
     void laterMessagesWaitUntilAFailingOneIsADeadLetter() {
         List<String> ids = new ArrayList<>();
         notebook.actions.put("x", turn -> {

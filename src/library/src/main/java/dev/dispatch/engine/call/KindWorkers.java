@@ -4,6 +4,7 @@ import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CallHandler;
 import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.WorkerName;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -65,7 +67,12 @@ public class KindWorkers<S> implements Workers<S> {
         this.encoder = new WorkerEncoder<>(kind);
         this.enlister = new WorkerEnlister<>(encoder, rosters, clock);
         this.updater = new StateUpdater<>(encoder, reader, enlister, rosters, callers::get, clock);
-        this.sender = new MessageSender<>(encoder, rosters, replies, keys, callers::get, clock);
+        FailureLog fullMailboxes = new FailureLog(
+                kind.name(),
+                "The mailbox of",
+                "More messages to " + kind.name() + " find a full mailbox",
+                () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()));
+        this.sender = new MessageSender<>(encoder, rosters, replies, keys, callers::get, fullMailboxes, clock);
         this.onCommit = new KindOnCommit<>(this);
     }
 

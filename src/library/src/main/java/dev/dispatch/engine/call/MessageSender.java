@@ -11,6 +11,7 @@ import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.store.outbox.CurrentTransaction;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.worker.MailboxFullException;
@@ -34,6 +35,7 @@ record MessageSender<S>(
         ReplySource replies,
         KeyChecker keys,
         Supplier<CallerLimit> callers,
+        FailureLog fullMailboxes,
         InstantSource clock) {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -131,9 +133,20 @@ record MessageSender<S>(
             result = offer(message, initial, key);
         }
         if (result == SendResult.FULL) {
+            warnOfFullMailbox(message.name());
             throw new MailboxFullException("The mailbox of '%s' is full; dispatch.workers.%s.max-messages allows %d"
                     .formatted(message.name(), kind.name(), kind.settings().maxMessages()));
         }
+    }
+
+    /** The exception alone can go unnoticed. For example, the listener of a broker skips a record that keeps failing. */
+    private void warnOfFullMailbox(String name) {
+        WorkerKind<S> kind = encoder.kind();
+        fullMailboxes.log(
+                name,
+                "is full, so send and call throw MailboxFullException; check whether the worker is paused, failing or"
+                        + " slow. Use onCommit().send, which waits for room, or raise dispatch.workers." + kind.name()
+                        + ".max-messages (now " + kind.settings().maxMessages() + ")");
     }
 
     /** The roster keeps such a message, and creates its worker only when the store has answered. */
