@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The application's fifth has two exceptions. One turn for every four connections may always be inside, so that a
- * busy application cannot stop the turns. And slow lanes can take the reserve too, so a quick lane with no turn inside
- * may borrow one connection, if that leaves the application another one.
+ * busy application cannot stop the turns. And slow lanes can take the reserve too, so a quick lane that holds no
+ * connection may borrow one, if that leaves the application another one.
  *
- * <p>The exceptions count the turns inside, rather than their connections. A turn that has returned its connection may
- * take another one, which the gate cannot delay, and on another thread not even attribute. Thread-safe.
+ * <p>The first exception counts the turns inside, rather than their connections, because a turn may take another
+ * connection. The gate cannot delay that one, and on another thread it looks like the application's. Thread-safe.
  *
  * <p>A lone busy lane leaves the reserve idle, because lending it would let slow lanes starve quick ones. Compare
  * {@code bin/measure pool-sweep} and {@code bin/measure pool-mix CHECKS COLD} before and after you change this rule.
@@ -168,7 +168,8 @@ public final class PoolGate {
         }
         int size = pool.size().getAsInt();
         int share = Math.max(1, size - Math.max(1, size / 5));
-        if (hasTurnInside) {
+        // If others use more than the application's fifth, the turns inside may have asked for those connections
+        if (lane.account.holdsAny() || (hasTurnInside && used - held > size - share)) {
             int reserve = lanes.size() > 1 && lane.account.holdsAny() ? 1 : 0;
             return used < share - reserve;
         }

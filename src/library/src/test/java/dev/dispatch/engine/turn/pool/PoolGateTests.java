@@ -272,6 +272,22 @@ class PoolGateTests {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 256", "1, 256", "2, 0"})
+    void turnsThatGoOnWithoutTheirConnectionsShareTheReserveBesideTheApplication(int ofApplication, int admitted) {
+        PoolGate.Lane mails = lane();
+        fill(imports);
+        pool.active += ofApplication;
+
+        int count = 0;
+        for (Turn turn = pool.tryEnter(mails); turn != null && count < 256; turn = pool.tryEnter(mails)) {
+            turn.takeConnection().returnConnection();
+            count++;
+        }
+
+        assertThat(count).isEqualTo(admitted);
+    }
+
     @Test
     void untrackedTurnsThatHaveReturnedTheirConnectionsDoNotBarTheReserve() {
         PoolGate.Lane crawls = lane();
