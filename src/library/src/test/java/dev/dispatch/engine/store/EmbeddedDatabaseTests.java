@@ -229,9 +229,9 @@ class EmbeddedDatabaseTests {
                         .isFalse());
     }
 
-    /** Whether a change after a transaction on this data source goes into the outbox. */
+    /** Whether a message after a transaction on this data source goes into the outbox. */
     private static boolean listenerWritesRow(DataSource source, OutboxInserter outbox) {
-        OutboxRow row = new OutboxRow(0, OpenStores.SITES, OutboxRow.Operation.RUN, 1, "Ada", null, null);
+        OutboxRow row = TestMail.send(OpenStores.SITES, TestMail.message("Ada", 1));
         List<Boolean> results = new ArrayList<>();
         new TransactionTemplate(new JdbcTransactionManager(source))
                 .executeWithoutResult(status ->

@@ -192,13 +192,15 @@ class TransactionRecipeTests {
 
     @Test
     @Slow
-    void plainCallOfAListenerBlocksSqliteAndIsSavedLater(@TempDir Path folder, CapturedOutput log) {
+    void otherChangesOfAListenerAreVisibleAtOnceButBlockSqlite(@TempDir Path folder, CapturedOutput log) {
         String url = TestDatabase.SQLITE.createAsRecommended(folder);
         try (HikariDataSource pool = ItemApplication.pool(url);
                 ConfigurableApplicationContext instance = startWithListener(pool)) {
             new TransactionTemplate(new JdbcTransactionManager(pool))
-                    .executeWithoutResult(status -> instance.publishEvent(
-                            new Completed(() -> journals(instance).send("Ada", new Entry("plain")))));
+                    .executeWithoutResult(status -> instance.publishEvent(new Completed(() -> {
+                        journals(instance).onCommit().enlist("Bob", "new");
+                        journals(instance).send("Ada", new Entry(journals(instance).find("Bob").orElseThrow().state()));
+                    })));
 
             await().until(() -> OpenStores.names(url, "dispatch_workers").contains("Ada"));
             assertThat(log).contains("Calls are not durable");

@@ -76,11 +76,12 @@ public final class OutboxInserter {
     }
 
     /**
-     * Writes and commits a row if a plain call would overtake earlier rows of the same worker, or would wait for the
-     * lock of its own thread. Returns whether it did. A thread without a transaction calls this.
+     * Writes and commits a row if a plain call would overtake earlier rows of the same worker, or if a message would
+     * wait for the lock of its own thread. Returns whether it did. A thread without a transaction calls this.
      */
     public boolean addBehindOthers(OutboxRow row) {
-        if (!reachesStore() || !(hasOthers(row) || locksStore())) {
+        // Other changes are visible at once, and the caller may rely on that
+        if (!reachesStore() || !(hasOthers(row) || (row.message() != null && locksStore()))) {
             return false;
         }
         if (locksStore() || (store.borrowsConnections() && boundConnection.isLeftFromCompletedTransaction())) {
