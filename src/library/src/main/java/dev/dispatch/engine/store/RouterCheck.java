@@ -33,8 +33,16 @@ final class RouterCheck {
                     (Connection open) -> new Address(open.getMetaData().getURL(), open.getCatalog())));
         }
 
-        /** The URL without what chooses a schema: its parameters, and in MySQL and MariaDB its database. */
-        String withoutSchema() {
+        /**
+         * Whether both addresses differ at most in their schemas. In MySQL and MariaDB, the database is the schema. A
+         * URL without a host, or with a socket factory, names its server elsewhere.
+         */
+        boolean isSameDatabaseAs(Address other) {
+            return !String.valueOf(url).matches("(?i).*(:///|socketFactory).*")
+                    && withoutSchema().equals(other.withoutSchema());
+        }
+
+        private String withoutSchema() {
             return String.valueOf(url).replaceFirst("(jdbc:(?:mysql|mariadb)[^/]*//[^/?]*).*|[?;].*", "$1");
         }
     }
@@ -104,8 +112,8 @@ final class RouterCheck {
         }
         // A copy of the store has the row too, but with an old heartbeat. In an outage, the store itself has no new one
         String select = "SELECT process FROM dispatch_instances WHERE process = ? AND seen_at > ?";
-        // No copy is at the place of the store. There, an old heartbeat only means that the caller has an old snapshot
-        boolean isAtStore = ofStore.stream().map(Address::withoutSchema).anyMatch(address.withoutSchema()::equals);
+        // The same server and database cannot be a copy, so an old heartbeat only means an old snapshot there
+        boolean isAtStore = ofStore.stream().anyMatch(address::isSameDatabaseAs);
         long since = isAtStore ? 0 : lastHeartbeat.getAsLong() - HeartbeatTimes.DEAD_AFTER.toMillis();
         return !caller.queryForList(store.qualify(select), String.class, process.toString(), since)
                 .isEmpty();

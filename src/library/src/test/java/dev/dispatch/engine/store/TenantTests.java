@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -224,6 +225,17 @@ class TenantTests {
         if (database == TestDatabase.POSTGRESQL) {
             assertThat(check.reachesStore(sql(other))).isFalse();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "jdbc:postgresql://db/shop, ?currentSchema=north, true",
+        "jdbc:postgresql:///shop, ?cloudSqlInstance=clone, false",
+        "jdbc:mysql://google/shop, ?socketFactory=Cloud&cloudSqlInstance=clone, false"
+    })
+    void urlThatNamesItsServerElsewhereMayLeadToACopy(String store, String parameters, boolean isSame) {
+        assertThat(new RouterCheck.Address(store + parameters, "shop").isSameDatabaseAs(new RouterCheck.Address(store, "shop")))
+                .isEqualTo(isSame);
     }
 
     /** A router without a default needs the tenant of the starting thread. */
