@@ -19,12 +19,12 @@ import java.lang.annotation.Target;
  *       idempotency key.
  *   <li>{@link Workers#find} in {@code receive} can miss the changes of the last messages. Use the state that
  *       {@code receive} gets.
- *   <li>{@link Workers#terminate} can make dead letters of several messages whose {@code receive} has run, and an
- *       operator can discard such a message.
+ *   <li>{@link Workers#terminate} can make dead letters of several messages whose {@code receive} has run. An
+ *       operator can also discard a message whose {@code receive} has run.
  * </ul>
  *
  * <p>A worker handles its messages one by one while the kind has a {@code rate} or {@code await-store}, while an
- * instance runs a version of Dispatch without this annotation, and shortly after a crash.
+ * instance runs an older Dispatch that does not know {@code @Pipelined}, and shortly after a crash.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

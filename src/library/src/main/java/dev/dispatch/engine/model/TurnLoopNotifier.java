@@ -99,7 +99,7 @@ final class TurnLoopNotifier {
         }
     }
 
-    /** Keeps the attempt of a worker from going on with further messages, but not from beginning. */
+    /** If this worker handles a message, ends all pipelines of the roster after their present or first message. */
     void endPipeline(WorkerEntry entry) {
         if (entry.isReceiving() && watcher != null) {
             watcher.endPipelines();
