@@ -234,7 +234,8 @@ class TenantTests {
         "jdbc:mysql://google/shop, ?socketFactory=Cloud&cloudSqlInstance=clone, false"
     })
     void urlThatNamesItsServerElsewhereMayLeadToACopy(String store, String parameters, boolean isSame) {
-        assertThat(new RouterCheck.Address(store + parameters, "shop").isSameDatabaseAs(new RouterCheck.Address(store, "shop")))
+        assertThat(new RouterCheck.Address(store + parameters, "shop")
+                        .isSameDatabaseAs(new RouterCheck.Address(store, "shop")))
                 .isEqualTo(isSame);
     }
 

@@ -199,7 +199,13 @@ class TransactionRecipeTests {
             new TransactionTemplate(new JdbcTransactionManager(pool))
                     .executeWithoutResult(status -> instance.publishEvent(new Completed(() -> {
                         journals(instance).onCommit().enlist("Bob", "new");
-                        journals(instance).send("Ada", new Entry(journals(instance).find("Bob").orElseThrow().state()));
+                        journals(instance)
+                                .send(
+                                        "Ada",
+                                        new Entry(journals(instance)
+                                                .find("Bob")
+                                                .orElseThrow()
+                                                .state()));
                     })));
 
             await().until(() -> OpenStores.names(url, "dispatch_workers").contains("Ada"));
