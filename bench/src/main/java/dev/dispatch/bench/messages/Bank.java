@@ -6,6 +6,11 @@ import java.util.Map;
 /** A system that keeps numbered accounts. Each change is durable when its method returns. Thread-safe. */
 interface Bank {
 
+    /** Whether a deposit that has failed so may have arrived. It is then repeated with its key. */
+    default boolean isTimeout(RuntimeException failure) {
+        return false;
+    }
+
     /** Creates empty accounts. */
     void open(int from, int count);
 

@@ -26,6 +26,7 @@ final class Callers {
     private static final int MAILBOX = 1_000;
     private static final int TRANSACTION = 500;
     private static final int OTHER_CALLS_PER_SECOND = 100;
+    private static final int MAX_TRIES = 5;
 
     /** Without a limit, a short window would fill the outbox with work for a much longer time. */
     private static final int MAX_TRANSACTIONS_AHEAD = 8;
@@ -179,17 +180,38 @@ final class Callers {
 
     private void call(int account) {
         Deposit deposit = new Deposit(account, newKey(), deposits.get(account));
-        Account after = bank.call(deposit);
+        // A repeated key returns the present state, so only the first try can check the reply
+        retryOnTimeout(() -> checkReply(deposit, bank.call(deposit)), () -> bank.call(deposit));
+        deposits.incrementAndGet(account);
+    }
+
+    private static void checkReply(Deposit deposit, Account after) {
         if (!after.lastKey().equals(deposit.key())) {
             throw new BenchException(
                     "the call of %s has returned the state after another message: %s".formatted(deposit, after));
         }
-        deposits.incrementAndGet(account);
     }
 
     private void send(int account) {
-        bank.send(new Deposit(account, newKey(), deposits.get(account)));
+        Deposit deposit = new Deposit(account, newKey(), deposits.get(account));
+        Runnable send = () -> bank.send(deposit);
+        retryOnTimeout(send, send);
         deposits.incrementAndGet(account);
+    }
+
+    /** The compilers of a cold cluster can take both cores for seconds. The retries count as part of the wait. */
+    private void retryOnTimeout(Runnable firstTry, Runnable retry) {
+        for (int tries = 1; ; tries++) {
+            try {
+                (tries == 1 ? firstTry : retry).run();
+                return;
+            } catch (RuntimeException e) {
+                if (tries == MAX_TRIES || !bank.isTimeout(e)) {
+                    throw e;
+                }
+                System.err.println("Retrying a deposit: " + e);
+            }
+        }
     }
 
     /** Unlike {@link UUID#randomUUID}, it takes no lock that the callers would share. */

@@ -8,6 +8,7 @@ import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,11 @@ final class DispatchBank implements Bank {
             kinds.put(MessagesPeer.PIPELINED, new DispatchBank(spring, MessagesPeer.PIPELINED, database));
         }
         return kinds;
+    }
+
+    @Override
+    public boolean isTimeout(RuntimeException failure) {
+        return failure instanceof WorkersUnavailableException;
     }
 
     @Override

@@ -82,6 +82,29 @@ class CallersTests {
     }
 
     @Test
+    void callThatTimesOutIsRepeatedWithItsKey() {
+        List<String> keys = new ArrayList<>();
+        Bank bank = new MemoryBank() {
+            @Override
+            public boolean isTimeout(RuntimeException failure) {
+                return true;
+            }
+
+            @Override
+            public Account call(Deposit deposit) {
+                keys.add(deposit.key());
+                if (keys.size() == 1) {
+                    super.call(deposit);
+                    throw new IllegalStateException("no reply");
+                }
+                return find(deposit.account()).plus("later", 0);
+            }
+        };
+        assertThat(audit(MessageShape.LONE, bank)).isEmpty();
+        assertThat(keys).containsExactly(keys.get(0), keys.get(0));
+    }
+
+    @Test
     void threeInstancesHave32CallersTogether() {
         Bank bank = new MemoryBank();
         long calls = 0;
