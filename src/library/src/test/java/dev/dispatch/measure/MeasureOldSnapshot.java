@@ -40,6 +40,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 public final class MeasureOldSnapshot {
     private static final int DEAD_ROWS = 1_000_000;
     private static final Duration WARM_UP = Duration.ofSeconds(10);
+    private static final Duration GROWTH = Duration.ofSeconds(20);
+    private static final int GROWTH_STEPS = 10;
     private static final Duration WINDOW = Duration.ofSeconds(30);
     private static final Semaphore received = new Semaphore(0);
 
@@ -112,21 +114,25 @@ public final class MeasureOldSnapshot {
         try (Connection report = pool.getConnection();
                 Statement statement = report.createStatement()) {
             statement.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
-            addDeadRows(workers);
+            CompletableFuture<Void> growth = CompletableFuture.runAsync(() -> addDeadRows(workers));
+            measure("While the dead rows accumulate", workers, GROWTH);
+            growth.join();
             measure("%,d dead rows of %,d workers".formatted(DEAD_ROWS, workers), workers, WINDOW);
             statement.execute("COMMIT");
         }
     }
 
-    /** One transaction inserts and deletes the rows, so the relay never sees them. */
+    /** Each transaction inserts rows and deletes them, so the relay never sees them. */
     private void addDeadRows(int workers) {
         JdbcClient jdbc = JdbcClient.create(pool);
-        inTransaction(() -> {
-            jdbc.sql("""
+        for (int step = 0; step < GROWTH_STEPS; step++) {
+            inTransaction(() -> {
+                jdbc.sql("""
                     INSERT INTO dispatch_outbox (kind, roster, name, operation, created_at, state, next_turn_at, schedule) \
-                    SELECT 'accounts', 0, 'Customer ' || n % ?, 'SEND', 0, repeat('x', 200), 0, 0 FROM generate_series(1, ?) n""").params(workers, DEAD_ROWS).update();
-            jdbc.sql("DELETE FROM dispatch_outbox WHERE created_at = 0").update();
-        });
+                    SELECT 'accounts', 0, 'Customer ' || n % ?, 'SEND', 0, repeat('x', 200), 0, 0 FROM generate_series(1, ?) n""").params(workers, DEAD_ROWS / GROWTH_STEPS).update();
+                jdbc.sql("DELETE FROM dispatch_outbox WHERE created_at = 0").update();
+            });
+        }
         jdbc.sql("CHECKPOINT").update(); // rows that accumulate for an hour cause no burst of writes
     }
 

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -49,12 +50,8 @@ final class LookupThread {
 
     /** Like {@link #call(Callable)}, but stops waiting as soon as {@code isAway} is true. */
     <T> T call(Callable<T> query, BooleanSupplier isAway) {
-        Future<T> answer;
-        try {
-            answer = executor.submit(query);
-        } catch (RejectedExecutionException e) {
-            throw new StoreException("The application has stopped", false);
-        }
+        FutureTask<T> answer = new FutureTask<>(query);
+        execute(answer);
         try {
             return await(answer, isAway);
         } catch (ExecutionException e) {
@@ -64,6 +61,15 @@ final class LookupThread {
             throw new StoreException("Interrupted while waiting for the store", false);
         } finally {
             answer.cancel(false);
+        }
+    }
+
+    /** Runs a query without waiting for it. */
+    void execute(Runnable query) {
+        try {
+            executor.execute(query);
+        } catch (RejectedExecutionException e) {
+            throw new StoreException("The application has stopped", false);
         }
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param saves loads and saves rosters, and reads the outbox
  * @param heartbeats serves the {@link InstanceTable}, with a short timeout. The {@link PauseTable} uses this open
  *     connection too, because the server may be full in an incident
- * @param lookups serves the {@link StoreReader}
+ * @param lookups serves the {@link StoreReader}, and counts the dead rows of the outbox
  * @param keys serves the {@link KeyLookups} and {@link StoreReader#findEnded}, with a short timeout
  * @param borrowedPool the bean of the application that lends these connections; null if the store opens them itself
  */

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.store.outbox.DeadRowScanner;
 import dev.dispatch.engine.store.outbox.OutboxBacklog;
 import dev.dispatch.engine.store.outbox.OutboxTable;
 import dev.dispatch.grid.roster.Roster;
@@ -80,6 +81,11 @@ public final class StoreReader {
         return text.contains("\0")
                 ? Map.of()
                 : lookUp(lookups, () -> MessageTable.searchDeadLetters(database, kind, text));
+    }
+
+    /** It uses the thread of the console's lookups. Keys and single ends have other threads, so no call waits for a scan. */
+    DeadRowScanner deadRowScanner() {
+        return new DeadRowScanner(database, lookups::execute, System::nanoTime);
     }
 
     /** The address of the store's connections. Fails as {@link #findEnded} does. */

@@ -159,7 +159,11 @@ public final class WorkerStore {
         InstantSource clock = InstantSource.system();
         // Each type of store has an outbox, because saves write the follow-ups of turns there
         OutboxRelay relay = new OutboxRelay(
-                new OutboxTable(connections.saves()), KeyTable.readerForRelay(connections.saves()), relayed, clock);
+                new OutboxTable(connections.saves()),
+                reader.deadRowScanner(),
+                KeyTable.readerForRelay(connections.saves()),
+                relayed,
+                clock);
         CommitContext context = new CommitContext(cluster, acknowledgments, heap, crashes, this::wakeOwners);
         CommitLoop created = new CommitLoop(table, relay, context, status, failures, clock, System::nanoTime);
         loop = Optional.of(created);

@@ -104,6 +104,18 @@ class MessageRelayTests {
         return site;
     }
 
+    @Test
+    void messageThatWaitsAMinuteForRoomWarnsOnce(CapturedOutput output) {
+        RelayedRoster site = new RelayedRoster(table, 1);
+        site.send(SITES, "Ada", 2);
+
+        site.runFor(55_000);
+        assertThat(output.getAll()).doesNotContain("have waited");
+        site.runFor(15_000);
+
+        assertThat(output.getAll()).containsOnlyOnce("Messages for Ada (sites) have waited in the outbox");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void messageThatWasSentInTimeGoesBeforeAMissedDeadline(boolean hasOlderMember) {

@@ -17,6 +17,7 @@ import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.ApplyOutbox;
+import dev.dispatch.engine.store.outbox.DeadRowScanner;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.OutboxTable;
 import dev.dispatch.engine.store.save.FencedTable;
@@ -24,11 +25,15 @@ import dev.dispatch.engine.store.save.RosterRequests;
 import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.sql.Database;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,7 +45,15 @@ final class RelayedRoster implements OutboxRelay.Kind {
     final WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
     final List<ApplyOutbox> commands = new ArrayList<>();
     final OutboxRelay relay;
+
+    /** What waits for the lookup thread. */
+    final Queue<Runnable> scans = new ArrayDeque<>();
+
     long now = 10_000;
+
+    /** How long a read of the outbox, or a scan, seems to take. */
+    long readMillis;
+
     boolean isHeapFull;
     boolean hasOlderMember;
 
@@ -48,11 +61,18 @@ final class RelayedRoster implements OutboxRelay.Kind {
     private final int maxMessages;
     private final RosterRequests requests = mock();
 
+    private long millisOfReads;
+
     RelayedRoster(WorkerTable table, int maxMessages) {
+        this(table, table.database(), maxMessages);
+    }
+
+    RelayedRoster(WorkerTable table, Database lookups, int maxMessages) {
         this.table = table;
         this.maxMessages = maxMessages;
         this.relay = new OutboxRelay(
                 new OutboxTable(table.database()),
+                new DeadRowScanner(lookups, scans::add, this::nanoTime),
                 KeyTable.readerForRelay(table.database()),
                 Map.of(SITES.kind(), this),
                 () -> Instant.ofEpochMilli(now));
@@ -67,6 +87,11 @@ final class RelayedRoster implements OutboxRelay.Kind {
             return Map.of(SITES, completedFuture(command.run(roster)));
         });
         save();
+    }
+
+    private long nanoTime() {
+        millisOfReads += readMillis;
+        return TimeUnit.MILLISECONDS.toNanos(now + millisOfReads);
     }
 
     void add(List<OutboxRow> rows) {

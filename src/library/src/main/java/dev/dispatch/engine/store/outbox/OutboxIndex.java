@@ -17,7 +17,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** The queries for a page of the relay, along the index of names, kinds and ids. Valid while its connection is open. */
-final class OutboxIndex {
+sealed class OutboxIndex permits BoundedIndex {
 
     /** Sorts before all characters of names and kinds. So a text with this suffix is the next one in the index. */
     private static final String NEXT = "\u0001";
@@ -45,17 +45,30 @@ final class OutboxIndex {
             CASE WHEN o.kind IN (:kinds) AND octet_length(o.state) <= %s THEN o.state END AS state \
             FROM dispatch_outbox o WHERE o.name IN (:names) ORDER BY o.name, o.kind, o.id""".formatted(ROW_COLUMNS, SMALL_BYTES);
 
-    private static final String SUMMARIZE = """
-            SELECT count(*), max(CASE WHEN operation <> 'SEND' THEN id END), max(CASE WHEN operation = 'TERMINATE' THEN id END) \
-            FROM dispatch_outbox WHERE name = ? AND kind = ? AND id > ?""";
+    static final String SELECT_SUMMARY =
+            "SELECT count(*), max(CASE WHEN operation <> 'SEND' THEN id END), max(CASE WHEN operation = 'TERMINATE' THEN id END)";
 
     /** A place in the index, between the rows of two workers. */
-    record Position(String name, String kind) {
+    record Position(String name, String kind) implements Comparable<Position> {
 
         static final Position START = new Position(NEXT, NEXT);
 
+        static Position before(WorkerId worker) {
+            return new Position(worker.name(), worker.roster().kind());
+        }
+
         static Position after(WorkerId worker) {
             return new Position(worker.name(), worker.roster().kind() + NEXT);
+        }
+
+        /** The place before the worker of a row. */
+        static Position of(ResultSet row) throws SQLException {
+            return new Position(row.getString("name"), row.getString("kind"));
+        }
+
+        @Override
+        public int compareTo(Position other) {
+            return name.equals(other.name) ? kind.compareTo(other.kind) : name.compareTo(other.name);
         }
 
         private Map<String, Object> parameters(Set<String> kinds) {
@@ -77,7 +90,12 @@ final class OutboxIndex {
         }
     }
 
-    record Summary(long rows, LastRows last) {}
+    record Summary(long rows, LastRows last) {
+
+        static Summary of(ResultSet row) throws SQLException {
+            return new Summary(row.getLong(1), new LastRows(row.getLong(2), row.getLong(3)));
+        }
+    }
 
     private final Dialect dialect;
     private final JdbcClient jdbc;
@@ -99,8 +117,7 @@ final class OutboxIndex {
 
     /** The first entries of one worker. */
     List<Entry> entries(WorkerId worker, int limit) {
-        Position start = new Position(worker.name(), worker.roster().kind());
-        return select(afterPosition(), start.parameters(Set.of()), limit).stream()
+        return select(afterPosition(), Position.before(worker).parameters(Set.of()), limit).stream()
                 .filter(entry -> entry.worker().equals(worker))
                 .toList();
     }
@@ -134,7 +151,7 @@ final class OutboxIndex {
                 .list();
     }
 
-    private static Entry entry(ResultSet row, long bytes, @Nullable PendingRow whole) throws SQLException {
+    static Entry entry(ResultSet row, long bytes, @Nullable PendingRow whole) throws SQLException {
         WorkerId worker = new WorkerId(new RosterId(row.getString(2), row.getInt(3)), row.getString(4));
         return new Entry(row.getLong(1), worker, row.getString(5), bytes, whole);
     }
@@ -151,13 +168,13 @@ final class OutboxIndex {
 
     /** Scans all rows of a worker after an id. */
     Summary summarize(WorkerId worker, long after) {
-        return jdbc.sql(SUMMARIZE)
+        return jdbc.sql(SELECT_SUMMARY + " FROM dispatch_outbox WHERE name = ? AND kind = ? AND id > ?")
                 .params(worker.name(), worker.roster().kind(), after)
-                .query((row, index) -> new Summary(row.getLong(1), new LastRows(row.getLong(2), row.getLong(3))))
+                .query((row, index) -> Summary.of(row))
                 .single();
     }
 
-    /** 0 if the outbox is empty. */
+    /** An id that no committed row exceeds, and that all later inserts exceed. */
     long lastId() {
         return jdbc.sql("SELECT id FROM dispatch_outbox ORDER BY id DESC" + dialect.limit(1))
                 .query((row, index) -> row.getLong(1))

@@ -14,13 +14,15 @@ import org.jspecify.annotations.Nullable;
 final class OutboxReader implements OutboxRelay.PageReader {
 
     private final OutboxTable table;
+    private final DeadRowScanner deadRows;
     private final InstantSource clock;
     private final LastRowsCache lastRows = new LastRowsCache();
 
     private @Nullable OutboxPass pass;
 
-    OutboxReader(OutboxTable table, InstantSource clock) {
+    OutboxReader(OutboxTable table, DeadRowScanner deadRows, InstantSource clock) {
         this.table = table;
+        this.deadRows = deadRows;
         this.clock = clock;
     }
 
@@ -54,7 +56,7 @@ final class OutboxReader implements OutboxRelay.PageReader {
 
     private OutboxPage read(Function<PageBuilder, Rest> fill) {
         lastRows.expire(clock.millis());
-        return table.read(index -> {
+        return deadRows.read(table, index -> {
             PageBuilder page = new PageBuilder(index, lastRows, clock.millis());
             return page.build(fill.apply(page));
         });

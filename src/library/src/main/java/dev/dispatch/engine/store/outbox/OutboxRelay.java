@@ -113,8 +113,9 @@ public final class OutboxRelay implements Relay {
     private volatile long stuckAt;
 
     /** {@code kinds} may grow later. */
-    public OutboxRelay(OutboxTable table, KeyReader keys, Map<String, Kind> kinds, InstantSource clock) {
-        this(new OutboxReader(table, clock), keys, kinds, clock);
+    public OutboxRelay(
+            OutboxTable table, DeadRowScanner deadRows, KeyReader keys, Map<String, Kind> kinds, InstantSource clock) {
+        this(new OutboxReader(table, deadRows, clock), keys, kinds, clock);
     }
 
     public OutboxRelay(PageReader pages, KeyReader keys, Map<String, Kind> kinds, InstantSource clock) {
@@ -214,7 +215,11 @@ public final class OutboxRelay implements Relay {
     }
 
     private void recordTry(WorkerId worker, WorkerRows rows) {
-        backoff.record(worker, rows, kind(worker.roster()).maxMessages(), clock.millis());
+        long now = clock.millis();
+        backoff.record(worker, rows, kind(worker.roster()).maxMessages(), now);
+        if (rows.waitsForMailbox()) {
+            checker.checkWait(worker, backoff.waitedFor(worker, now), now);
+        }
     }
 
     /** Returns how far each worker has come, unless its answer is late. */

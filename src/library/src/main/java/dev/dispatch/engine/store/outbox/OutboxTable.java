@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.RowMapper;
 
 /** Reads and deletes the rows of {@code dispatch_outbox}, on the connections of the store. {@link OutboxInserter} and saves insert them. Thread-safe. */
@@ -39,9 +40,10 @@ public final class OutboxTable {
         this.database = database;
     }
 
-    /** Runs queries on one connection. */
-    <T> T read(Function<OutboxIndex, T> queries) {
-        return database.queryByIndex(jdbc -> queries.apply(new OutboxIndex(database.dialect(), jdbc)));
+    /** Runs queries on one connection. {@code live} is null unless the outbox has many dead rows. */
+    <T> T read(@Nullable LiveRows live, Function<OutboxIndex, T> queries) {
+        return database.queryByIndex(jdbc ->
+                queries.apply(live == null ? new OutboxIndex(database.dialect(), jdbc) : new BoundedIndex(jdbc, live)));
     }
 
     /** The workers of these rosters that committed rows may hold. */

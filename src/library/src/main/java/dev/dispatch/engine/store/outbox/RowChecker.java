@@ -5,6 +5,7 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.ApplyOutbox.Verdict;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.WorkerSnapshot;
@@ -14,14 +15,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides whether a row of the outbox can be applied, and warns once of rows that it cannot read. Not thread-safe. */
+/** Decides whether a row of the outbox can be applied, and warns of rows that it cannot read or that wait long. Not thread-safe. */
 final class RowChecker {
     private static final int MAX_LOGGED = 1_000;
+
+    /** A shorter wait for a mailbox is ordinary back pressure. */
+    private static final long LONG_WAIT_MILLIS = 60_000;
+
+    private static final long WARNING_INTERVAL_MILLIS = 600_000;
 
     private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
 
     private final Set<String> unknownOperations = new HashSet<>();
     private final Set<OutboxReceipt> damaged = new HashSet<>();
+
+    private long warnedOfWaitAt = -WARNING_INTERVAL_MILLIS;
 
     /** {@code replaced} is the living worker for a put; else null. */
     ApplyOutbox.Change check(
@@ -37,6 +45,19 @@ final class RowChecker {
         boolean waits = verdict == Verdict.UNREADABLE || (verdict == Verdict.NO_ROOM && !row.isTerminated());
         PendingRow sent = waits || replacement != null ? row.withoutContent() : row;
         return new ApplyOutbox.Change(sent, previous, verdict, waits ? null : replacement, key);
+    }
+
+    /** Warns at a limited rate if a worker has taken none of its messages for a long time. */
+    void checkWait(WorkerId worker, long waitedMillis, long now) {
+        if (waitedMillis >= LONG_WAIT_MILLIS && Math.abs(now - warnedOfWaitAt) >= WARNING_INTERVAL_MILLIS) {
+            warnedOfWaitAt = now;
+            log.warn(
+                    "Messages for {} ({}) have waited in the outbox for {} s, probably because the mailbox is full; "
+                            + "they keep waiting. Check whether the worker is paused or failing",
+                    worker.name(),
+                    worker.roster().kind(),
+                    waitedMillis / 1_000);
+        }
     }
 
     private static long growth(PendingRow row, @Nullable WorkerSnapshot replaced) {

@@ -78,6 +78,12 @@ public final class WorkerBackoff {
         return late.contains(worker) || (last != null && (last.isStalled() || last.quota() < OutboxRelay.PAGE));
     }
 
+    /** How long a worker has taken none of its rows; 0 if it is not known to wait. */
+    long waitedFor(WorkerId worker, long now) {
+        Try last = tries.get(worker);
+        return last == null ? 0 : now - last.since();
+    }
+
     /** Records what a worker has done with its rows. */
     void record(WorkerId worker, WorkerRows rows, int maxMessages, long now) {
         Try last = tries.remove(worker);

@@ -6,7 +6,8 @@
  * ApplyOutbox}. The next save stores the worker and deletes the row in one transaction.
  *
  * <p>The rows of {@code afterTurn()} are inserted by the save of that turn. A message for a full mailbox stays in the outbox. {@link
- * OutboxPass} and {@link WorkerBackoff} keep such a backlog from slowing other workers down.
+ * OutboxPass} and {@link WorkerBackoff} keep such a backlog from slowing other workers down. {@link
+ * DeadRowScanner} does the same for the deleted rows that an old transaction keeps in PostgreSQL.
  */
 @NullMarked
 package dev.dispatch.engine.store.outbox;

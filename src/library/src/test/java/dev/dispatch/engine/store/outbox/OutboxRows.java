@@ -13,7 +13,10 @@ public final class OutboxRows {
 
     /** The first page of a pass over one roster. */
     public static List<PendingRow> of(Database database, RosterId roster) {
-        return new OutboxReader(new OutboxTable(database), InstantSource.system())
+        return new OutboxReader(
+                        new OutboxTable(database),
+                        new DeadRowScanner(database, Runnable::run, () -> 0),
+                        InstantSource.system())
                 .readPass(Set.of(roster), new WorkerBackoff())
                 .rows();
     }
