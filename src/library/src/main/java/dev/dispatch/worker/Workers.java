@@ -62,7 +62,8 @@ public interface Workers<S> {
     /**
      * Sends a message, waits until it is handled, and returns the state after it. The message gets one attempt. If its
      * {@linkplain WorkerMessage#idempotencyKey key} is a repeat, this method returns the present state, or the last state of an ended worker.
-     * It refuses the same messages as {@link #send}.
+     * Other messages may have changed that state since, so keep a caller's answer in the state under its key.
+     * This method refuses the same messages as {@link #send}.
      *
      * <p>The outcome is as safe as any other change when this method returns, or throws a {@link MessageFailedException}.
      *
@@ -77,7 +78,8 @@ public interface Workers<S> {
      * <p>If the last state of an ended worker is no longer kept, a repeat returns the state from {@link Receiver#initial}, or
      * throws a {@link NoSuchElementException} if that state is null.
      *
-     * @throws MessageFailedException if the attempt has failed, or the worker has ended first. The message leaves no dead letter then
+     * @throws MessageFailedException if the attempt has failed, or the worker has ended first. The message leaves no dead letter then.
+     *     It does leave one if the caller's instance dies before it gets this exception, even after a rejection
      * @throws WorkersUnavailableException if the worker is paused, if the thread is interrupted, or if there is no outcome within the
      *     {@code timeout} of the kind plus five seconds. The message may still be handled, and becomes a dead letter if it then fails. Give it an
      *     idempotency key to make a retry safe. While an operator has paused the whole kind, the call is refused before its message is sent
