@@ -21,7 +21,8 @@ import org.springframework.context.annotation.Import;
  * }
  * </code></pre>
  *
- * <p>All kinds share one clock. After each test method, the clock and the workers return to where they were before it.
+ * <p>All kinds share one clock. After each test method, the clock and the workers return to where they were before it,
+ * and the watches that it has opened are closed.
  *
  * <p>Beans can inject that clock as a {@link java.time.Clock}. It replaces each bean that is a system clock, such as {@code Clock.systemUTC()}, and
  * keeps the zone of that bean. A fixed, mocked or custom clock stays as it is.

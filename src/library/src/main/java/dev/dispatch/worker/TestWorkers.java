@@ -24,6 +24,8 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>A message waits until the next {@link #pass}, for which {@code Duration.ZERO} is enough. {@code call} does that by itself, so it also runs
  * whatever else is due. It throws at once where it would have to wait.
+ *
+ * <p>The listeners of {@link #watch} also wait for {@code pass}, which runs them at its start and after each turn or message.
  */
 public final class TestWorkers<S> extends KindWorkers<S> {
     private final ManualRoster<S> roster;
@@ -52,6 +54,7 @@ public final class TestWorkers<S> extends KindWorkers<S> {
     private TestWorkers(ManualRoster<S> roster) {
         super(roster.kind(), roster, roster, KeyChecker.WITHOUT_STORE, roster, roster.clock()::now);
         this.roster = roster;
+        roster.clock().add(watches);
     }
 
     private static JsonMapper defaultMapper() {
@@ -88,7 +91,7 @@ public final class TestWorkers<S> extends KindWorkers<S> {
     /**
      * Advances the clock, and runs each due turn and message at its deadline. The time is rounded up to a millisecond, as deadlines are.
      *
-     * @throws AssertionError if an assertion fails in a turn; the clock then stays at the time of that turn
+     * @throws AssertionError if an assertion fails in a turn or a listener; the clock then stays at that time
      */
     public void pass(Duration time) {
         roster.clock().pass(time);

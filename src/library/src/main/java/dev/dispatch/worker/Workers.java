@@ -3,6 +3,7 @@ package dev.dispatch.worker;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -125,6 +126,27 @@ public interface Workers<S> {
      * @throws UnreadableStateException if its state does not fit the type
      */
     Optional<Status<S>> find(String name);
+
+    /**
+     * Passes the result of {@link #find} to a listener: soon after this call, and then after the worker's state, pause,
+     * last failure or existence has changed. A change of only {@link Status#nextTurn} or {@link Status#instance} does not count.
+     *
+     * <p><b>The listener gets the latest value, but not each one.</b> It can miss a whole worker that begins and ends quickly,
+     * and it can see a state that a crash then undoes. So watch a worker to display it, and use {@link #afterTurn} to act
+     * on each change. To await a result, first enlist the worker, then watch it, and on an empty value ask {@link #findEnded}.
+     *
+     * <p>The watch lasts until it is closed, its listener throws, or this instance stops. It outlives its worker, and any
+     * failover or outage. The listener gets nothing while {@code find} would throw, and then gets the latest value.
+     * Changes usually arrive within a fraction of a second. That takes longer if this instance watches thousands of
+     * workers of the kind, or large states.
+     *
+     * <p>A listener gets one value at a time, with its own copy of the state. It runs on a thread of Dispatch, without the
+     * caller's thread-locals, and possibly before this method returns. It may block and make calls, and delays no turn.
+     * But the listeners of a kind share a few threads, so many blocked ones delay the others.
+     */
+    default WorkerWatch watch(String name, Consumer<? super Optional<Status<S>>> listener) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement watch(); TestWorkers does");
+    }
 
     /**
      * Returns how the latest worker of a name has ended. It is empty while that worker lives, so call {@link #find} first.

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
@@ -25,6 +28,9 @@ import org.springframework.test.context.ContextConfiguration;
         start = "2027-01-01T00:00:00Z")
 class AutoConfigureTestWorkersTests {
     private static final Instant START = Instant.parse("2027-01-01T00:00:00Z");
+
+    /** Outlives the test methods, as the beans of a cached context do. */
+    private static final List<UUID> notifiedTests = new ArrayList<>();
 
     static class Application {}
 
@@ -90,6 +96,18 @@ class AutoConfigureTestWorkersTests {
         assertThat(reminders.find("Ada")).isEmpty();
         assertThat(mails.find("Ada").orElseThrow().state().sentAt()).isEqualTo(tomorrow);
         assertThat(MDC.get("worker.name")).isNull();
+    }
+
+    @RepeatedTest(2)
+    void watchesEndWithTheirTest() {
+        UUID test = UUID.randomUUID();
+        notifiedTests.clear();
+        mails.watch("Ada", found -> notifiedTests.add(test));
+        mails.enlist("Ada", new Mail(null));
+
+        mails.pass(Duration.ZERO);
+
+        assertThat(notifiedTests).containsExactly(test, test);
     }
 
     @Test

@@ -76,6 +76,7 @@ public class KindClient<S> implements OutboxRelay.Kind {
         Optional<WorkerStore> store = shared.store();
         context = shared;
         instances = client.instances();
+        workers.watches.onAdd = new WatchPoller(kind.name(), workers.watches, client)::start;
         pager = new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS);
         store.map(WorkerStore::outbox)
                 .ifPresent(outbox -> workers.onCommit.useOutbox(new OutboxWriter(outbox, client.rosters())));
@@ -106,9 +107,10 @@ public class KindClient<S> implements OutboxRelay.Kind {
         workers.onCommit.expectReactiveTransactions();
     }
 
-    /** Refuses all further calls with this message. */
+    /** Refuses all further calls with this message, and closes the watches. */
     public void refuse(String message) {
         rosters.refuse(message);
+        workers.watches.closeAll();
     }
 
     /** Waits for the changes that are in flight. Must follow {@link #refuse}. */

@@ -14,16 +14,19 @@ import dev.dispatch.worker.OnCommit;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.WorkerWatch;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 public class KindWorkers<S> implements Workers<S> {
 
     private final RollbackWarnings rollbacks;
+
+    protected final Watches watches;
 
     final RosterClient rosters;
     final InstantSource clock;
@@ -67,6 +72,7 @@ public class KindWorkers<S> implements Workers<S> {
         this.encoder = new WorkerEncoder<>(kind);
         this.enlister = new WorkerEnlister<>(encoder, rosters, clock);
         this.updater = new StateUpdater<>(encoder, reader, enlister, rosters, callers::get, clock);
+        this.watches = new Watches(kind.name(), rosters);
         FailureLog fullMailboxes = new FailureLog(
                 kind.name(),
                 "The mailbox of",
@@ -118,6 +124,12 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public Optional<Status<S>> find(String name) {
         return reader.find(name);
+    }
+
+    @Override
+    public WorkerWatch watch(String name, Consumer<? super Optional<Status<S>>> listener) {
+        Objects.requireNonNull(listener, "The listener is null");
+        return watches.add(WorkerName.withSpaces(name), worker -> reader.report(worker, listener, watches.problems));
     }
 
     @Override

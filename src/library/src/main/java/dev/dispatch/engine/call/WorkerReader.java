@@ -3,6 +3,7 @@ package dev.dispatch.engine.call;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.Roster;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +47,18 @@ final class WorkerReader<S> {
 
     Optional<Status<S>> find(String name) {
         return Optional.ofNullable(snapshot(name)).map(rosters::locate).map(this::status);
+    }
+
+    /** Gives a listener what {@link #find} returns for a worker, or nothing if the state cannot be read. */
+    void report(@Nullable WorkerSnapshot worker, Consumer<? super Optional<Status<S>>> listener, FailureLog problems) {
+        Optional<Status<S>> found;
+        try {
+            found = Optional.ofNullable(worker).map(rosters::locate).map(this::status);
+        } catch (UnreadableStateException e) {
+            problems.log(e.name(), "skips a state that cannot be read: " + e.getMessage());
+            return;
+        }
+        listener.accept(found);
     }
 
     /** Returns the worker with its encoded state, or null if there is none. */
@@ -108,9 +122,13 @@ final class WorkerReader<S> {
                 located.instance(),
                 worker.nextTurnAt() == Roster.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
                 entry.paused(),
-                entry.failure() == null || !entry.isFailing()
-                        ? null
-                        : entry.failure().message());
+                lastFailure(entry));
+    }
+
+    static @Nullable String lastFailure(WorkerEntry entry) {
+        return entry.failure() == null || !entry.isFailing()
+                ? null
+                : entry.failure().message();
     }
 
     private void logSkipped(UnreadableStateException failure, long count) {

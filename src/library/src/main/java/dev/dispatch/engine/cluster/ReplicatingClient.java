@@ -11,10 +11,15 @@ import dev.dispatch.grid.registry.RetryingClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.CallTimes;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +55,31 @@ public class ReplicatingClient extends RetryingClient {
     @Override
     public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
         long start = nanoTime().getAsLong();
-        long since = awaitPermit(start, Gate.REFUSED).since();
-        return query(start, keys, since == 0 ? query : new WorkerCommand.IfCompared<>(since, query));
+        return query(start, keys, ifCompared(awaitPermit(start, Gate.REFUSED), query));
+    }
+
+    private static <R> RosterQuery<R> ifCompared(Permit permit, RosterQuery<R> query) {
+        return permit.since() == 0 ? query : new WorkerCommand.IfCompared<>(permit.since(), query);
+    }
+
+    /** Asks a roster for the living workers among some names. Does not block, and fails where {@link #query} would wait. */
+    public CompletableFuture<List<WorkerSnapshot>> findOnce(int key, List<String> names) {
+        Permit permit = gate().permit();
+        if (!permit.isGranted() || gate().awaitsOwnPromotion()) {
+            return CompletableFuture.failedFuture(new WorkersUnavailableException(permit.reason(), null));
+        }
+        return rosters()
+                .submit(key, ifCompared(permit, new RosterQuery.FindWorkers(names)))
+                .thenApplyAsync(this::workersIn, Runnable::run)
+                .toCompletableFuture()
+                .orTimeout(CallTimes.ATTEMPT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private List<WorkerSnapshot> workersIn(Roster.@Nullable Slice answer) {
+        if (answer == null && rosters().areStored()) {
+            throw new WorkersUnavailableException(rosters().whyMissing, null);
+        }
+        return answer == null ? List.of() : answer.workers();
     }
 
     /** Throws if waiting is useless, because a missing roster does not fit into the heaps. */

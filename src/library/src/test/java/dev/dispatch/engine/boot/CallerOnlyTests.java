@@ -26,6 +26,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -84,6 +85,8 @@ class CallerOnlyTests {
     void rowsWaitAndOtherCallsAreRefusedWhileNoWorkerProcessRuns() {
         var web = cluster.start(WEB);
         Workers<Integer> counters = countersOf(web);
+        List<Optional<Integer>> watched = new CopyOnWriteArrayList<>();
+        counters.watch("Counter", found -> watched.add(found.map(Status::state)));
         for (int round : List.of(1, 2)) {
             await().untilAsserted(() ->
                     assertThatThrownBy(() -> counters.find("Counter")).hasMessageContaining(CAUSE));
@@ -96,8 +99,10 @@ class CallerOnlyTests {
 
             var worker = cluster.start(WORKER);
             await().until(() -> counters.find("Counter").map(Status::state).equals(Optional.of(round)));
+            await().until(() -> watched.contains(Optional.of(round)));
             worker.close();
         }
+        assertThat(watched).containsSequence(List.of(Optional.of(1), Optional.of(2)));
     }
 
     record Order(Instant deadline, String status) {}

@@ -31,6 +31,7 @@ class DisabledEngineTests {
                                     () -> devices.put("Ada", ""),
                                     () -> devices.onCommit().enlist("Ada", ""),
                                     () -> devices.find("Ada"),
+                                    () -> devices.watch("Ada", found -> {}),
                                     () -> devices.stream(),
                                     () -> devices.terminate("Ada")))
                             .allSatisfy(call -> assertThatThrownBy(call)

@@ -29,6 +29,7 @@ import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
@@ -208,10 +209,12 @@ class MessagesInClusterTests {
         awaitState(texts(next), atOld.get(0), "bac");
 
         var last = start("last");
+        Map<String, String> watched = watchTexts(last);
         awaitBalance(last);
         NAMES.forEach(name -> copies(last).resume("Copy of " + name));
         sendAndCrash(last, next);
         awaitTextsAndCopies(last, "abcdefg");
+        awaitWatched(watched, "abcdefg");
     }
 
     @Test
@@ -226,6 +229,7 @@ class MessagesInClusterTests {
         await().ignoreExceptions()
                 .untilAsserted(() -> assertThat(storedState("Bob")).isEqualTo("\"a\""));
 
+        Map<String, String> watched = watchTexts(first);
         isAway = true;
         assertThat(texts(first).call("Bob", new Append("b"))).isEqualTo("ab");
         assertThat(texts(second).call("Bob", new Append("c"))).isEqualTo("abc");
@@ -235,7 +239,9 @@ class MessagesInClusterTests {
         await().untilAsserted(() -> assertThat(storedState("Bob")).isEqualTo("\"abcd\""));
 
         blockCopies(first);
+        awaitWatched(watched, "abcd");
         sendAndCrash(first, second);
+        awaitWatched(watched, "abcdefg");
         awaitState(texts(first), "Bob", "abcd");
         first.close();
 
@@ -334,6 +340,19 @@ class MessagesInClusterTests {
                 + " roster = (SELECT roster FROM dispatch_workers WHERE name = '?Order')");
         start("last", STORE);
         awaitRows("dispatch_messages", 0);
+    }
+
+    /** Returns the latest states of {@link #NAMES}. */
+    private static Map<String, String> watchTexts(ConfigurableApplicationContext instance) {
+        Map<String, String> latest = new ConcurrentHashMap<>();
+        NAMES.forEach(name -> texts(instance)
+                .watch(name, found -> latest.put(name, found.map(Status::state).orElse("absent"))));
+        return latest;
+    }
+
+    private static void awaitWatched(Map<String, String> latest, String state) {
+        await().untilAsserted(
+                        () -> assertThat(latest.values()).hasSameSizeAs(NAMES).containsOnly(state));
     }
 
     private void awaitRows(String table, int count) {

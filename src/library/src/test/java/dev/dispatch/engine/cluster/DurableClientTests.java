@@ -21,6 +21,7 @@ import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.settings.DispatchProperties;
@@ -169,6 +170,31 @@ class DurableClientTests {
 
     private int enlist(String acknowledge) {
         return call(acknowledge, FakeCluster.enlistCommand("Ada"));
+    }
+
+    @Test
+    void readOfAWatchFailsInsteadOfTakingAWorkerForAbsent() {
+        when(cluster.rosters.areStored()).thenReturn(true);
+        assertThat(findOnce()).isCompletedWithValue(List.of());
+
+        cluster.permit = Permit.PENDING;
+        assertThat(findOnce()).as("without a permit").isCompletedExceptionally();
+        cluster.permit = Permit.granted(2, 2);
+        assertThat(findOnce()).as("before the roster is compared").isCompletedExceptionally();
+        cluster.permit = Permit.ALWAYS;
+        cluster.entry.setValue(null);
+        assertThat(findOnce()).as("before the roster is loaded").isCompletedExceptionally();
+    }
+
+    @Test
+    void readOfAWatchFailsIfItsAnswerIsLost() {
+        cluster.delayAnswersTo(RosterQuery.FindWorkers.class);
+
+        assertThat(findOnce()).isCompletedExceptionally();
+    }
+
+    private CompletableFuture<List<WorkerSnapshot>> findOnce() {
+        return client("memory").findOnce(FakeCluster.ROSTER.key(), List.of("Ada"));
     }
 
     private int call(String acknowledge, RosterCommand<Integer> command) {

@@ -259,6 +259,10 @@ class OneClusterTests {
         Workers<Item> workers = workers(start(url, "--dispatch.store.acknowledge=stored"));
         workers.enlist("Ada", ASLEEP);
         workers.enlist("Bob", ASLEEP);
+        List<String> watched = new CopyOnWriteArrayList<>();
+        workers.watch("Ada", found -> watched.add("Ada " + found.isPresent()));
+        workers.watch("Bob", found -> watched.add("Bob " + found.isPresent()));
+        await().until(() -> watched.size() == 2);
 
         // As if another side had taken over, changed a worker, and stopped
         new JdbcTemplate(TestDatabase.connect(url))
@@ -270,6 +274,7 @@ class OneClusterTests {
                 .until(() ->
                         workers.find("Ada").isPresent() && workers.find("Bob").isEmpty());
         assertThat(output).containsOnlyOnce("the other instances went on without it");
+        await().untilAsserted(() -> assertThat(watched).containsExactlyInAnyOrder("Ada true", "Bob true", "Bob false"));
     }
 
     @Test

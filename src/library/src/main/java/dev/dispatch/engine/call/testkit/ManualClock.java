@@ -2,6 +2,7 @@ package dev.dispatch.engine.call.testkit;
 
 import dev.dispatch.engine.call.FollowUpDelivery;
 import dev.dispatch.engine.call.KeyChecker;
+import dev.dispatch.engine.call.Watches;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.grid.roster.Roster;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The clock of a test, which moves only when the test says so. Runs the turns of its rosters in the calling thread. */
 public final class ManualClock {
     private final List<ManualRoster<?>> rosters = new CopyOnWriteArrayList<>();
+    private final List<Watches> watches = new CopyOnWriteArrayList<>();
     private final FollowUpDelivery followUps = new FollowUpDelivery(this::findKind, this::now);
     private volatile long now;
 
@@ -27,6 +29,11 @@ public final class ManualClock {
 
     void add(ManualRoster<?> roster) {
         rosters.add(roster);
+    }
+
+    /** Makes {@link #pass} run the listeners of a kind. */
+    public void add(Watches ofKind) {
+        watches.add(ofKind);
     }
 
     /** Names a kind that has no bean. */
@@ -64,10 +71,12 @@ public final class ManualClock {
     public void pass(Duration time) {
         long end = Timing.ceilMillis(now().plus(time));
         deliverFollowUps(); // the test may have made room in a mailbox
+        watches.forEach(Watches::readNow);
         for (long next = nextDueAt(); next <= end; next = nextDueAt()) {
             now = Math.max(now().toEpochMilli(), next);
             rosters.forEach(ManualRoster::takeDueTurns);
             deliverFollowUps();
+            watches.forEach(Watches::readNow);
         }
         now = end;
     }
@@ -85,14 +94,16 @@ public final class ManualClock {
         return rosters.stream().mapToLong(ManualRoster::nextDueAt).min().orElse(Roster.NEVER);
     }
 
-    /** Returns an action that resets the time and all workers to their present state. */
+    /** Returns an action that resets the time and all workers to their present state, and closes later watches. */
     public Runnable savepoint() {
         long then = now;
         List<Runnable> savepoints =
                 rosters.stream().map(ManualRoster::savepoint).toList();
+        List<Runnable> watchesThen = watches.stream().map(Watches::savepoint).toList();
         return () -> {
             now = then;
             savepoints.forEach(Runnable::run);
+            watchesThen.forEach(Runnable::run);
         };
     }
 }

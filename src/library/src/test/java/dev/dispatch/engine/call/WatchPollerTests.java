@@ -1,0 +1,189 @@
+package dev.dispatch.engine.call;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import dev.dispatch.engine.cluster.ReplicatingClient;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.WorkerWatch;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The poller with real threads. The first letter of a name chooses its roster, and a state is known by its size. */
+class WatchPollerTests {
+    private static final int ABSENT = -1;
+    private static final int LARGE = 64 << 10;
+
+    private record Read(List<String> names, long nanos) {}
+
+    private final String kind = UUID.randomUUID().toString();
+    private final ReplicatingClient client = mock();
+    private final Watches watches = new Watches(kind, client);
+    private final Map<String, Integer> sizes = new ConcurrentHashMap<>();
+    private final Map<Integer, CompletableFuture<Boolean>> owners = new ConcurrentHashMap<>();
+    private final List<Read> reads = new CopyOnWriteArrayList<>();
+    private final List<Integer> seen = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
+
+    @BeforeEach
+    void connect() {
+        when(client.key(any())).then(call -> (int) call.<String>getArgument(0).charAt(0));
+        when(client.findOnce(anyInt(), any())).then(call -> read(call.getArgument(0), call.getArgument(1)));
+        watches.onAdd = new WatchPoller(kind, watches, client)::start;
+    }
+
+    @AfterEach
+    void stop() {
+        watches.closeAll();
+        unblocked.complete(true);
+    }
+
+    private CompletableFuture<List<WorkerSnapshot>> read(int key, List<String> names) {
+        reads.add(new Read(names, System.nanoTime()));
+        return owners.getOrDefault(key, CompletableFuture.completedFuture(true))
+                .thenApply(any -> names.stream()
+                        .filter(sizes::containsKey)
+                        .map(this::snapshot)
+                        .toList());
+    }
+
+    private WorkerSnapshot snapshot(String name) {
+        byte[] state = new byte[Objects.requireNonNull(sizes.get(name))];
+        WorkerEntry entry = new WorkerEntry(state, WorkerEntry.Deadline.planned(Roster.NEVER, 1), 0);
+        return new WorkerSnapshot(name, entry, 0, 0, Roster.NEVER, 0, null);
+    }
+
+    private void record(@Nullable WorkerSnapshot worker) {
+        seen.add(worker == null ? ABSENT : WorkerEntry.of(worker).state().length);
+    }
+
+    private List<Read> readsOf(String name) {
+        return reads.stream().filter(read -> read.names().contains(name)).toList();
+    }
+
+    /** Waits until a whole read of a name has followed this call. */
+    private void awaitRead(String name) {
+        int before = readsOf(name).size();
+        await().until(() -> readsOf(name).size() > before + 1);
+    }
+
+    private Stream<Thread> threads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().endsWith(kind));
+    }
+
+    @Test
+    void silentOwnerDelaysOnlyItsOwnWorkersAndGetsNoFurtherReads() {
+        CompletableFuture<Boolean> silent = new CompletableFuture<>();
+        owners.put((int) 'A', silent);
+        sizes.putAll(Map.of("Ada", 1, "Bob", 2));
+        watches.add("Ada", this::record);
+        watches.add("Bob", this::record);
+
+        awaitRead("Bob");
+        await().until(() -> seen.equals(List.of(2)));
+        assertThat(readsOf("Ada")).hasSize(1);
+
+        owners.clear();
+        silent.completeExceptionally(new WorkersUnavailableException("The owner has left", null));
+        await().until(() -> seen.equals(List.of(2, 1)));
+    }
+
+    @Test
+    void slowListenerSkipsValuesGetsTheLastOneAndDelaysNoOther() {
+        Set<Boolean> seenByOther = ConcurrentHashMap.newKeySet();
+        sizes.put("Ada", 1);
+        watches.add("Ada", worker -> {
+            record(worker);
+            unblocked.join();
+        });
+        watches.add("Ada", worker -> seenByOther.add(worker != null));
+        await().until(() -> !seen.isEmpty());
+
+        sizes.remove("Ada");
+        await().until(() -> seenByOther.contains(false));
+        sizes.put("Ada", 3);
+        awaitRead("Ada");
+        assertThat(seen).containsExactly(1);
+        unblocked.complete(true);
+
+        await().untilAsserted(() -> assertThat(seen).containsExactly(1, 3));
+        assertThat(reads).allMatch(read -> read.names().equals(List.of("Ada")));
+    }
+
+    @Test
+    void largeStatesAreReadInSmallPagesThatWaitForBlockedListeners() {
+        AtomicInteger blocked = new AtomicInteger();
+        IntStream.range(0, 100).forEach(number -> sizes.put("A" + number, LARGE));
+        sizes.keySet()
+                .forEach(name -> watches.add(name, worker -> {
+                    blocked.incrementAndGet();
+                    unblocked.join();
+                    record(worker);
+                }));
+        await().until(() -> blocked.get() == 16);
+        // Rounds go on for a roster that has nothing to deliver
+        owners.put((int) 'B', CompletableFuture.failedFuture(new WorkersUnavailableException("Not loaded", null)));
+        watches.add("Bob", this::record);
+        awaitRead("Bob");
+
+        assertThat(reads.stream().flatMap(read -> read.names().stream()).distinct())
+                .hasSizeLessThan(20);
+        unblocked.complete(true);
+        await().until(() -> seen.equals(Collections.nCopies(100, LARGE)));
+        assertThat(reads).allMatch(read -> read.names().size() <= 2);
+    }
+
+    @Test
+    void expensiveRoundsAreRarer() {
+        sizes.put("Ada", 15_000_000);
+        watches.add("Ada", this::record);
+
+        await().until(() -> reads.size() > 3);
+
+        // A cheap round follows after 100 ms
+        assertThat(NANOSECONDS.toMillis(reads.get(3).nanos() - reads.get(1).nanos()))
+                .isGreaterThan(500);
+    }
+
+    @Test
+    void threadsExistOnlyWhileAWatchIsOpenAndInheritNothing() {
+        ThreadLocal<String> tenant = new InheritableThreadLocal<>();
+        CompletableFuture<String> inherited = new CompletableFuture<>();
+        assertThat(threads()).isEmpty();
+
+        tenant.set("Acme");
+        WorkerWatch watch = watches.add("Ada", worker -> inherited.complete(String.valueOf(tenant.get())));
+        tenant.remove();
+        await().until(inherited::isDone);
+        assertThat(inherited.join()).isEqualTo("null");
+        assertThat(threads()).isNotEmpty();
+
+        watch.close();
+        await().until(() -> threads().findAny().isEmpty());
+        watches.add("Ada", this::record);
+        await().until(() -> seen.equals(List.of(ABSENT)));
+    }
+}
