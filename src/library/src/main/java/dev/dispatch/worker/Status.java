@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A snapshot of a worker. Its state includes a message only after that message is handled. {@code nextTurn} and {@code lastFailure} describe
  * the scheduled turn, and ignore messages.
  *
- * @param center an alias of {@link #instance}
+ * @param center an alias of {@link #instance}. The JSON of this record has only this name
  * @param nextTurn null if none is due before somebody updates or runs the worker
  * @param lastFailure why the last attempt of the present turn failed; null if none has
  */

@@ -111,6 +111,14 @@ class AutoConfigureTestWorkersTests {
     }
 
     @Test
+    void oneInstanceOwnsAllWorkers(@Autowired WorkerInstances instances) {
+        mails.enlist("Ada", new Mail(null));
+
+        assertThat(instances.names()).containsExactly(instances.ownName());
+        assertThat(mails.find("Ada").map(Status::instance)).contains(instances.ownName());
+    }
+
+    @Test
     void settingsOfTheKindApply() {
         mails.enlist("Bob", new Mail(null));
 

@@ -71,8 +71,8 @@ final class RunningKinds {
 
     private record Running(KindClient<?> client, TurnLoopLifecycle<?> turns) {}
 
+    final Instances instances;
     private final HazelcastInstance member;
-    private final Instances instances;
     private final DispatchProperties properties;
     private final TaskFailures failures;
     private final InstantSource clock;

@@ -41,7 +41,6 @@ public class KindWorkers<S> implements Workers<S> {
     private final RollbackWarnings rollbacks;
 
     protected final Watches watches;
-
     final RosterClient rosters;
     final InstantSource clock;
     final WorkerReader<S> reader;

@@ -7,6 +7,8 @@ import dev.dispatch.engine.call.Watches.Watch;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.member.transport.BatchScope;
+import dev.dispatch.grid.registry.RosterQuery.FindWorkers;
+import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.Workers;
 import java.util.ArrayList;
@@ -20,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,21 +108,21 @@ final class WatchPoller {
             busyRosters.remove(key);
             return;
         }
-        BiConsumer<List<WorkerSnapshot>, Throwable> onAnswer = (found, failure) -> {
+        var answer = client.queryOnce(key, new FindWorkers(page));
+        var unused = answer.whenComplete((found, failure) -> poller.execute(() -> {
             if (failure != null) { // the instance itself reports why it cannot act
                 log.debug("Cannot read the watched workers {}; retrying", page, failure);
             }
             // The next page queues behind the values of this one, or slow listeners would let the pages pile up
             Executor queue = failure == null && offer(page, found, round) ? listeners : Runnable::run;
             queue.execute(() -> poller.execute(() -> readPage(key, names, round)));
-        };
-        var unused = client.findOnce(key, page).whenCompleteAsync(onAnswer, poller);
+        }));
     }
 
     /** Returns whether a listener gets a value. */
-    private boolean offer(List<String> page, List<WorkerSnapshot> found, Map<String, List<Watch>> round) {
+    private boolean offer(List<String> page, Roster.Slice found, Map<String, List<Watch>> round) {
         Map<String, WorkerSnapshot> living = new HashMap<>();
-        found.forEach(worker -> living.put(worker.name(), worker));
+        found.workers().forEach(worker -> living.put(worker.name(), worker));
         boolean isTaken = false;
         for (String name : page) {
             WorkerSnapshot worker = living.get(name);

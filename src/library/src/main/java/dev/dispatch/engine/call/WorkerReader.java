@@ -16,7 +16,6 @@ import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -99,18 +98,14 @@ final class WorkerReader<S> {
 
     Stream<Status<S>> stream() {
         AtomicLong unreadable = new AtomicLong();
-        return rosters.keys().stream()
-                .flatMap(rosters::pages)
-                .flatMap(List::stream)
-                .map(rosters::locate)
-                .flatMap(worker -> {
-                    try {
-                        return Stream.of(status(worker));
-                    } catch (UnreadableStateException e) {
-                        logSkipped(e, unreadable.incrementAndGet());
-                        return Stream.empty();
-                    }
-                });
+        return rosters.workers().map(rosters::locate).flatMap(worker -> {
+            try {
+                return Stream.of(status(worker));
+            } catch (UnreadableStateException e) {
+                logSkipped(e, unreadable.incrementAndGet());
+                return Stream.empty();
+            }
+        });
     }
 
     private Status<S> status(LocatedWorker located) {

@@ -12,10 +12,8 @@ import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.worker.WorkersUnavailableException;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -62,24 +60,24 @@ public class ReplicatingClient extends RetryingClient {
         return permit.since() == 0 ? query : new WorkerCommand.IfCompared<>(permit.since(), query);
     }
 
-    /** Asks a roster for the living workers among some names. Does not block, and fails where {@link #query} would wait. */
-    public CompletableFuture<List<WorkerSnapshot>> findOnce(int key, List<String> names) {
+    @Override
+    public CompletableFuture<Roster.Slice> queryOnce(int key, RosterQuery<Roster.Slice> query) {
         Permit permit = gate().permit();
         if (!permit.isGranted() || gate().awaitsOwnPromotion()) {
             return CompletableFuture.failedFuture(new WorkersUnavailableException(permit.reason(), null));
         }
         return rosters()
-                .submit(key, ifCompared(permit, new RosterQuery.FindWorkers(names)))
-                .thenApplyAsync(this::workersIn, Runnable::run)
+                .submit(key, ifCompared(permit, query))
+                .thenApplyAsync(this::requireLoaded, Runnable::run)
                 .toCompletableFuture()
                 .orTimeout(CallTimes.ATTEMPT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private List<WorkerSnapshot> workersIn(Roster.@Nullable Slice answer) {
+    private Roster.Slice requireLoaded(Roster.@Nullable Slice answer) {
         if (answer == null && rosters().areStored()) {
             throw new WorkersUnavailableException(rosters().whyMissing, null);
         }
-        return answer == null ? List.of() : answer.workers();
+        return answer == null ? NO_WORKERS : answer;
     }
 
     /** Throws if waiting is useless, because a missing roster does not fit into the heaps. */

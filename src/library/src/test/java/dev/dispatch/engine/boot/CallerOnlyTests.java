@@ -15,6 +15,7 @@ import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.WorkerInstances;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -68,6 +69,14 @@ class CallerOnlyTests {
         await().until(() -> worker.getBean(Jobs.class).ran.size() == 4);
         assertThat(countersOf(web).call("Counter", new Add(1))).isEqualTo(2);
         assertThat(web.getBean(Counters.class).scheduledTurns).hasValue(0);
+
+        WorkerInstances atWeb = web.getBean(WorkerInstances.class);
+        WorkerInstances atWorker = worker.getBean(WorkerInstances.class);
+        assertThat(countersOf(web).find("Counter").map(Status::instance)).contains(atWorker.ownName());
+        await().untilAsserted(() -> assertThat(atWorker.names())
+                .containsExactlyInAnyOrder(atWeb.ownName(), atWorker.ownName())
+                .isSorted()
+                .isEqualTo(atWeb.names()));
 
         WorkerEngine engine = worker.getBean(WorkerEngine.class);
         UUID id = web.getBean(WorkerEngine.class).instances().self().id();

@@ -3,6 +3,7 @@ package dev.dispatch.engine.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dispatch.worker.WorkerInstances;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.List;
@@ -37,6 +38,9 @@ class DisabledEngineTests {
                             .allSatisfy(call -> assertThatThrownBy(call)
                                     .isInstanceOf(WorkersUnavailableException.class)
                                     .hasMessage("The workers of devices cannot be used, as dispatch.enabled=false"));
+                    assertThatThrownBy(application.getBean(WorkerInstances.class)::names)
+                            .isInstanceOf(WorkersUnavailableException.class)
+                            .hasMessageContaining("dispatch.enabled=false");
                 });
     }
 }

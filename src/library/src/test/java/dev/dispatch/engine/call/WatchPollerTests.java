@@ -10,6 +10,7 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkerWatch;
@@ -50,7 +51,7 @@ class WatchPollerTests {
     @BeforeEach
     void connect() {
         when(client.key(any())).then(call -> (int) call.<String>getArgument(0).charAt(0));
-        when(client.findOnce(anyInt(), any())).then(call -> read(call.getArgument(0), call.getArgument(1)));
+        when(client.queryOnce(anyInt(), any())).then(call -> read(call.getArgument(0), call.getArgument(1)));
         watches.onAdd = new WatchPoller(kind, watches, client)::start;
     }
 
@@ -60,13 +61,15 @@ class WatchPollerTests {
         unblocked.complete(true);
     }
 
-    private CompletableFuture<List<WorkerSnapshot>> read(int key, List<String> names) {
+    private CompletableFuture<Roster.Slice> read(int key, RosterQuery.FindWorkers query) {
+        List<String> names = query.names();
         reads.add(new Read(names, System.nanoTime()));
         return owners.getOrDefault(key, CompletableFuture.completedFuture(true))
                 .thenApply(any -> names.stream()
                         .filter(sizes::containsKey)
                         .map(this::snapshot)
-                        .toList());
+                        .toList())
+                .thenApply(found -> new Roster.Slice(found.size(), 0, found));
     }
 
     private WorkerSnapshot snapshot(String name) {

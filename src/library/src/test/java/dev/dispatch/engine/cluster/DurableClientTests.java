@@ -20,6 +20,7 @@ import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.Roster;
@@ -175,7 +176,7 @@ class DurableClientTests {
     @Test
     void readOfAWatchFailsInsteadOfTakingAWorkerForAbsent() {
         when(cluster.rosters.areStored()).thenReturn(true);
-        assertThat(findOnce()).isCompletedWithValue(List.of());
+        assertThat(findOnce()).isCompletedWithValue(RosterClient.NO_WORKERS);
 
         cluster.permit = Permit.PENDING;
         assertThat(findOnce()).as("without a permit").isCompletedExceptionally();
@@ -193,8 +194,8 @@ class DurableClientTests {
         assertThat(findOnce()).isCompletedExceptionally();
     }
 
-    private CompletableFuture<List<WorkerSnapshot>> findOnce() {
-        return client("memory").findOnce(FakeCluster.ROSTER.key(), List.of("Ada"));
+    private CompletableFuture<Roster.Slice> findOnce() {
+        return client("memory").queryOnce(FakeCluster.ROSTER.key(), new RosterQuery.FindWorkers(List.of("Ada")));
     }
 
     private int call(String acknowledge, RosterCommand<Integer> command) {

@@ -1,18 +1,130 @@
 package dev.dispatch.engine.cluster;
 
+import static java.util.stream.Collectors.toMap;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.grid.registry.LocatedWorker;
+import dev.dispatch.grid.registry.RosterClient;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.TestWorkers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RosterClientTests {
+    private static final int ROSTERS = 53;
+
+    private final CountingClient client = new CountingClient();
+    private final List<String> enlisted = new ArrayList<>();
+
     private final TestWorkers<Integer> workers =
             new TestWorkers<>((state, turn) -> state, Integer.class, Instant.parse("2027-03-01T00:00:00Z"));
+
+    private static final class CountingClient implements RosterClient {
+        final List<WorkerRoster> rosters =
+                Stream.generate(WorkerRoster::new).limit(ROSTERS).toList();
+        boolean isFailingOver;
+        int blockingQueries;
+        int workersRead;
+
+        @Override
+        public Set<Integer> keys() {
+            return IntStream.range(0, ROSTERS).boxed().collect(toSet());
+        }
+
+        @Override
+        public int key(String name) {
+            return Math.floorMod(name.hashCode(), ROSTERS);
+        }
+
+        @Override
+        public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+            commands.forEach((key, command) -> command.run(rosters.get(key)));
+            return commands.size();
+        }
+
+        @Override
+        public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+            blockingQueries++;
+            return keys.stream().collect(toMap(key -> key, key -> run(key, query)));
+        }
+
+        @Override
+        public CompletableFuture<Roster.Slice> queryOnce(int key, RosterQuery<Roster.Slice> query) {
+            return isFailingOver
+                    ? CompletableFuture.failedFuture(new WorkersUnavailableException("Not loaded", null))
+                    : CompletableFuture.completedFuture(run(key, query));
+        }
+
+        private <R> R run(int key, RosterQuery<R> query) {
+            R answer = query.run(rosters.get(key));
+            workersRead +=
+                    answer instanceof Roster.Slice slice ? slice.workers().size() : 0;
+            return answer;
+        }
+
+        @Override
+        public LocatedWorker locate(WorkerSnapshot worker) {
+            return new LocatedWorker(worker, FakeCluster.PROCESS, "");
+        }
+    }
+
+    private void enlist(int count) {
+        for (int left = count; left > 0; left--) {
+            String name = "Worker " + enlisted.size();
+            client.change(name, FakeCluster.enlistCommand(name));
+            enlisted.add(name);
+        }
+    }
+
+    private Stream<String> scan() {
+        return client.workers().map(WorkerSnapshot::name);
+    }
+
+    @Test
+    void smallRostersAreReadInOneBatch() {
+        enlist(12);
+
+        assertThat(scan()).containsExactlyInAnyOrderElementsOf(enlisted);
+        assertThat(client.blockingQueries).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rostersThatTheBatchHasNotReadWholeAreReadByPages(boolean isFailingOver) {
+        enlist(200);
+        client.isFailingOver = isFailingOver;
+
+        assertThat(scan()).containsExactlyInAnyOrderElementsOf(enlisted);
+        assertThat(client.blockingQueries).isPositive();
+    }
+
+    @Test
+    void firstWorkerCostsFewStates() {
+        enlist(1_700);
+        Iterator<String> iterator = scan().iterator();
+        assertThat(client.workersRead).isZero();
+
+        assertThat(iterator.next()).isIn(enlisted);
+
+        assertThat(client.workersRead).isLessThan(300);
+    }
 
     @Test
     void streamHasEachWorkerOnceWhileOthersComeAndGo() {

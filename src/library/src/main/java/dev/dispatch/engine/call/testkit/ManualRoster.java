@@ -46,6 +46,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** The single roster of a kind in a test, whose turns a {@link ManualClock} runs. */
 public final class ManualRoster<S> implements RosterClient, ReplySource, StoredEnds {
     static final int KEY = 0;
+    static final String INSTANCE = "Test";
 
     private static final UUID PROCESS = RetryBackoff.UNIT_TEST;
 
@@ -231,6 +232,6 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
 
     @Override
     public LocatedWorker locate(WorkerSnapshot worker) {
-        return new LocatedWorker(worker, PROCESS, "Test");
+        return new LocatedWorker(worker, PROCESS, INSTANCE);
     }
 }

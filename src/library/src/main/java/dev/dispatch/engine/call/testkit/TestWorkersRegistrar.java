@@ -6,10 +6,12 @@ import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.recurring.JobReconciler;
 import dev.dispatch.worker.AutoConfigureTestWorkers;
 import dev.dispatch.worker.TestWorkers;
+import dev.dispatch.worker.WorkerInstances;
 import dev.dispatch.worker.Workers;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Map;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -48,6 +50,7 @@ public final class TestWorkersRegistrar implements ImportBeanDefinitionRegistrar
             reader.registerBean(ManualClock.class, CLOCK, () -> clock);
             reader.registerBean(ClockBeans.class, "dispatchTestClockBeans", () -> new ClockBeans(clock));
             reader.registerBean(Events.class, "dispatchTestEvents");
+            reader.registerBean(OneInstance.class, "dispatchInstances", () -> new OneInstance(ManualRoster.INSTANCE));
             reader.registerBean(Rollback.class, "dispatchTestRollback", () -> new Rollback(clock));
             reader.registerBean(
                     WorkersRegistrar.class,
@@ -88,6 +91,13 @@ public final class TestWorkersRegistrar implements ImportBeanDefinitionRegistrar
 
     /** Holds the publisher of the context, which can be injected but not looked up. */
     record Events(ApplicationEventPublisher publisher) {}
+
+    private record OneInstance(String ownName) implements WorkerInstances {
+        @Override
+        public List<String> names() {
+            return List.of(ownName);
+        }
+    }
 
     /** Undoes each test method, as Spring caches the context. Knows events by name, so that Dispatch needs no spring-test. */
     private static final class Rollback implements ApplicationListener<ApplicationEvent> {
