@@ -16,6 +16,7 @@
         <module>../src/library</module>
         <module>../src/starter</module>
         <module>billing</module>
+        <module>heroes</module>
         <module>patterns</module>
         <module>site-watch</module>
     </modules>

@@ -254,6 +254,7 @@ class DocumentationTest {
                         "CHANGELOG.md",
                         "examples/site-watch/README.md",
                         "examples/billing/README.md",
+                        "examples/heroes/README.md",
                         "examples/patterns/README.md",
                         ".github/PULL_REQUEST_TEMPLATE.md")
                 .map(name -> read(ROOT.resolve(name)));

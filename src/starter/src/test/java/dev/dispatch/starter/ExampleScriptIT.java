@@ -113,10 +113,18 @@ class ExampleScriptIT {
         stop(script, instances);
     }
 
+    /** The library's {@code HeroesExampleIT} runs the script for this example, because it needs a browser. */
+    @Test
+    void heroesPassTheirOwnTests(@TempDir Path copy) throws Exception {
+        Maven.packageExample("heroes", copy);
+
+        assertThat(copy.resolve("heroes/target/surefire-reports")).isNotEmptyDirectory();
+    }
+
     @Test
     void mistakesGetOneLine() throws Exception {
         assertThat(start("shop").awaitExit(1))
-                .isEqualTo("dispatch: there is no example shop; choose billing, patterns or site-watch\n");
+                .isEqualTo("dispatch: there is no example shop; choose billing, heroes, patterns or site-watch\n");
         try (ServerSocket other = new ServerSocket(port + 1, 1, InetAddress.getLoopbackAddress())) {
             assertThat(start("billing").awaitExit(1))
                     .startsWith("dispatch: port %d is in use; ".formatted(other.getLocalPort()))

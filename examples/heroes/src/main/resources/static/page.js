@@ -1,0 +1,58 @@
+const byId = id => document.getElementById(id)
+let followed
+let subscription
+
+// Changes only the elements that differ, so that an update loses no click and no focus
+const showIn = id => message =>
+  Turbo.morphChildren(byId(id), new DOMParser().parseFromString(message.body, 'text/html').body)
+
+function showConnection(state, text) {
+  byId('connection').dataset.state = state
+  byId('connection').textContent = text
+}
+
+function follow(name) {
+  followed = name
+  if (followed && stomp.connected) {
+    subscription?.unsubscribe()
+    subscription = stomp.subscribe('/user/queue/hero', showIn('hero'), { hero: followed })
+  }
+}
+
+async function request(method, url) {
+  const answer = await fetch(url, { method }).catch(() => null)
+  byId('message').textContent = !answer ? 'This instance does not answer'
+    : answer.ok ? '' : (await answer.json()).detail ?? 'That is not possible now'
+  return answer?.ok
+}
+
+const stomp = new StompJs.Client({
+  brokerURL: location.origin.replace('http', 'ws') + '/stomp',
+  reconnectDelay: 1000,
+  onConnect() {
+    showConnection('live', 'Live')
+    stomp.subscribe('/topic/city', showIn('city'))
+    follow(followed)
+  },
+  onWebSocketClose() {
+    showConnection('lost', 'Reconnecting…')
+    subscription = undefined
+  },
+})
+stomp.activate()
+
+byId('city').onclick = ({ target }) => {
+  if (target.matches('.follow')) follow(target.value)
+  if (target.matches('.terminate')) request('DELETE', '/heroes?name=' + encodeURIComponent(target.value))
+}
+
+byId('create').onsubmit = async event => {
+  event.preventDefault()
+  const name = new FormData(event.target).get('name')
+  if (await request('POST', '/heroes?name=' + encodeURIComponent(name))) {
+    event.target.reset()
+    follow(name)
+  }
+}
+
+byId('shutdown').onclick = () => request('POST', '/actuator/shutdown')
