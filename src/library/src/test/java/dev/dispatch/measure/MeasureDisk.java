@@ -14,8 +14,6 @@ import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.function.BiConsumer;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -71,17 +69,8 @@ public final class MeasureDisk {
     }
 
     public static void main(String[] arguments) {
-        int port = FreePorts.first();
-        try (ConfigurableApplicationContext application = new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
-                .properties(
-                        "spring.config.name=none",
-                        "spring.main.banner-mode=off",
-                        "logging.level.root=warn",
-                        "dispatch.store.type=application",
-                        "dispatch.cluster.name=disk-" + port,
-                        "dispatch.cluster.port=" + port,
-                        "dispatch.cluster.members=127.0.0.1:" + port)
+        try (ConfigurableApplicationContext application = MeasuredInstance.builder(Application.class, FreePorts.first())
+                .properties("dispatch.store.type=application")
                 .run()) {
             new MeasureDisk(application).run();
         }

@@ -26,8 +26,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -144,16 +142,8 @@ public final class MeasurePool {
     }
 
     public static void main(String[] arguments) throws SQLException {
-        int port = FreePorts.first();
-        try (ConfigurableApplicationContext application = new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
-                .properties(
-                        "spring.config.name=none",
-                        "spring.main.banner-mode=off",
-                        "logging.level.root=warn",
-                        "dispatch.store.type=application",
-                        "dispatch.cluster.port=" + port,
-                        "dispatch.cluster.members=127.0.0.1:" + port)
+        try (ConfigurableApplicationContext application = MeasuredInstance.builder(Application.class, FreePorts.first())
+                .properties("dispatch.store.type=application")
                 .run()) {
             measure(application, arguments);
         }

@@ -23,8 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
@@ -163,17 +161,9 @@ public final class MeasurePoolMix {
     }
 
     private void run() {
-        int port = FreePorts.first();
-        try (ConfigurableApplicationContext application = new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
+        try (ConfigurableApplicationContext application = MeasuredInstance.builder(Application.class, FreePorts.first())
                 .initializers(beans -> register((GenericApplicationContext) beans))
-                .properties(
-                        "spring.config.name=none",
-                        "spring.main.banner-mode=off",
-                        "logging.level.root=error",
-                        "dispatch.store.type=application",
-                        "dispatch.cluster.port=" + port,
-                        "dispatch.cluster.members=127.0.0.1:" + port)
+                .properties("logging.level.root=error", "dispatch.store.type=application")
                 .run()) {
             try {
                 measure(application);

@@ -1,25 +1,19 @@
 package dev.dispatch.measure;
 
-import static org.awaitility.Awaitility.await;
-
 import dev.dispatch.engine.boot.DeviceApplication;
 import dev.dispatch.engine.boot.EngineInternals;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Worker;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -30,7 +24,6 @@ import org.springframework.context.annotation.Import;
  */
 public final class MeasureRate {
     private static final String BEGIN = "Begin ";
-    private static final String READY = "Ready";
     private static final int PHASE_MILLIS = 12_000;
     private static final int SECOND = 1_000;
 
@@ -52,15 +45,9 @@ public final class MeasureRate {
         }
 
         public static void main(String[] arguments) {
-            ConfigurableApplicationContext application = new SpringApplicationBuilder(Application.class)
-                    .web(WebApplicationType.NONE)
-                    .properties(
-                            "spring.config.name=none",
-                            "spring.main.banner-mode=off",
-                            "logging.level.root=warn",
-                            "dispatch.workers.calls.rate=100",
-                            "dispatch.cluster.port=" + arguments[0],
-                            "dispatch.cluster.members=127.0.0.1:" + arguments[0])
+            ConfigurableApplicationContext application = MeasuredInstance.builder(
+                            Application.class, Integer.parseInt(arguments[0]))
+                    .properties("dispatch.workers.calls.rate=100")
                     .run();
             RosterClient rosters = EngineInternals.kind(application, "calls").rosters();
             List<Integer> keys = rosters.keys().stream()
@@ -72,17 +59,12 @@ public final class MeasureRate {
                             .filter(name -> keys.contains(rosters.key(name)))
                             .limit(1_000)
                             .collect(Collectors.toMap(name -> name, name -> "")));
-            System.out.println(READY);
+            System.out.println(MeasuredInstance.READY);
         }
     }
 
     public static void main(String[] arguments) throws IOException {
-        MeasureRate cluster = new MeasureRate();
-        try {
-            cluster.measure(arguments[0], Integer.parseInt(arguments[1]));
-        } finally {
-            cluster.processes.forEach(process -> process.toHandle().destroyForcibly());
-        }
+        new MeasureRate().measure(arguments[0], Integer.parseInt(arguments[1]));
     }
 
     private void measure(String rosters, int victim) throws IOException {
@@ -99,30 +81,16 @@ public final class MeasureRate {
     }
 
     private void start(String rosters) throws IOException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Application.class.getName(),
-                        String.valueOf(port),
-                        rosters)
-                .redirectErrorStream(true)
-                .start();
-        processes.add(process);
-        AtomicBoolean isReady = new AtomicBoolean();
-        new Thread(() -> process.inputReader().lines().forEach(line -> {
-                    if (line.startsWith(BEGIN)) {
-                        begins.add(Long.valueOf(line.substring(BEGIN.length())));
-                    } else if (line.equals(READY)) {
-                        isReady.set(true);
-                    } else {
-                        System.out.println(line);
-                    }
-                }))
-                .start();
-        await().atMost(Duration.ofMinutes(2)).untilTrue(isReady);
+        processes.add(MeasuredInstance.fork(
+                this::onLine, "-Xmx256m", "-XX:TieredStopAtLevel=1", Application.class.getName(), "" + port, rosters));
+    }
+
+    private void onLine(String line) {
+        if (line.startsWith(BEGIN)) {
+            begins.add(Long.valueOf(line.substring(BEGIN.length())));
+        } else {
+            System.out.println(line);
+        }
     }
 
     /** Counts the second before each millisecond of a phase. */

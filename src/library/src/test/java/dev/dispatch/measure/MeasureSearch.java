@@ -29,8 +29,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -71,17 +69,8 @@ public final class MeasureSearch {
     }
 
     public static void main(String[] arguments) throws InterruptedException {
-        int port = FreePorts.first();
-        try (ConfigurableApplicationContext application = new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
-                .properties(
-                        "spring.config.name=none",
-                        "spring.main.banner-mode=off",
-                        "logging.level.root=warn",
-                        "dispatch.cluster.name=search-" + port,
-                        "dispatch.cluster.port=" + port,
-                        "dispatch.cluster.members=127.0.0.1:" + port)
-                .run()) {
+        try (ConfigurableApplicationContext application =
+                MeasuredInstance.builder(Application.class, FreePorts.first()).run()) {
             enlist(DeviceApplication.workers(application, "orders"));
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(3_000));
             lateness.reset();
