@@ -15,6 +15,7 @@ import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.WorkerInstances;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -26,6 +27,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -68,6 +70,14 @@ class CallerOnlyTests {
         assertThat(countersOf(web).call("Counter", new Add(1))).isEqualTo(2);
         assertThat(web.getBean(Counters.class).scheduledTurns).hasValue(0);
 
+        WorkerInstances atWeb = web.getBean(WorkerInstances.class);
+        WorkerInstances atWorker = worker.getBean(WorkerInstances.class);
+        assertThat(countersOf(web).find("Counter").map(Status::instance)).contains(atWorker.ownName());
+        await().untilAsserted(() -> assertThat(atWorker.names())
+                .containsExactlyInAnyOrder(atWeb.ownName(), atWorker.ownName())
+                .isSorted()
+                .isEqualTo(atWeb.names()));
+
         WorkerEngine engine = worker.getBean(WorkerEngine.class);
         UUID id = web.getBean(WorkerEngine.class).instances().self().id();
         assertThat(engine.overview().read().instances())
@@ -84,6 +94,8 @@ class CallerOnlyTests {
     void rowsWaitAndOtherCallsAreRefusedWhileNoWorkerProcessRuns() {
         var web = cluster.start(WEB);
         Workers<Integer> counters = countersOf(web);
+        List<Optional<Integer>> watched = new CopyOnWriteArrayList<>();
+        counters.watch("Counter", found -> watched.add(found.map(Status::state)));
         for (int round : List.of(1, 2)) {
             await().untilAsserted(() ->
                     assertThatThrownBy(() -> counters.find("Counter")).hasMessageContaining(CAUSE));
@@ -96,8 +108,10 @@ class CallerOnlyTests {
 
             var worker = cluster.start(WORKER);
             await().until(() -> counters.find("Counter").map(Status::state).equals(Optional.of(round)));
+            await().until(() -> watched.contains(Optional.of(round)));
             worker.close();
         }
+        assertThat(watched).containsSequence(List.of(Optional.of(1), Optional.of(2)));
     }
 
     record Order(Instant deadline, String status) {}
