@@ -15,6 +15,9 @@ import org.springframework.web.filter.OncePerRequestFilter;
 
 /** Adds refused requests, and changes by the actuator, to the audit trail; the controllers and logins add the others. */
 class AuditFilter extends OncePerRequestFilter {
+    /** The attribute of a request that says why it was refused, if the status does not. */
+    static final String REASON = AuditFilter.class.getName() + ".reason";
+
     /** The statuses of refused requests: no login, not allowed, wrong host, too many logins. */
     private static final Set<Integer> REFUSED = Set.of(401, 403, 421, 429);
 
@@ -31,7 +34,8 @@ class AuditFilter extends OncePerRequestFilter {
         chain.doFilter(request, response);
         int status = response.getStatus();
         if (REFUSED.contains(status)) {
-            audit.addFailure(Action.REFUSED, "%s, status %d".formatted(call(request), status));
+            String reason = request.getAttribute(REASON) instanceof String text ? ": " + text : "";
+            audit.addFailure(Action.REFUSED, "%s, status %d%s".formatted(call(request), status, reason));
         } else if (CsrfFilter.DEFAULT_CSRF_MATCHER.matches(request) && status < 400 && endpoints.matches(request)) {
             audit.add(Action.ACTUATOR_CALLED, call(request));
         }

@@ -2,9 +2,12 @@ package dev.dispatch.center.web.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.nimbusds.jwt.JWTParser;
 import jakarta.servlet.http.HttpServletRequest;
 import java.security.MessageDigest;
+import java.text.ParseException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +21,7 @@ import org.springframework.security.oauth2.jwt.Jwt;
 import org.springframework.security.oauth2.jwt.JwtDecoder;
 import org.springframework.security.oauth2.jwt.JwtDecoderInitializationException;
 import org.springframework.security.oauth2.jwt.JwtException;
+import org.springframework.security.oauth2.jwt.JwtValidationException;
 import org.springframework.security.oauth2.server.resource.introspection.BadOpaqueTokenException;
 import org.springframework.security.oauth2.server.resource.introspection.OpaqueTokenIntrospector;
 import org.springframework.security.oauth2.server.resource.web.BearerTokenResolver;
@@ -27,11 +31,16 @@ import org.springframework.security.oauth2.server.resource.web.BearerTokenResolv
  *
  * @param monitoring the token that grants the {@link Role#MONITOR}
  * @param provider verifies the tokens of an identity provider
- * @param rolesClaim the claim that has the role in these
+ * @param audiences a token of the provider must have one of these audiences
+ * @param rolesClaim the claim that has the role in the provider's tokens
  * @param isMonitoringOpen whether everybody is a monitor, and so also a user whose token has no role
  */
 record BearerTokens(
-        @Nullable String monitoring, @Nullable JwtDecoder provider, String rolesClaim, boolean isMonitoringOpen)
+        @Nullable String monitoring,
+        @Nullable JwtDecoder provider,
+        List<String> audiences,
+        String rolesClaim,
+        boolean isMonitoringOpen)
         implements BearerTokenResolver, OpaqueTokenIntrospector {
     private static final String BEARER = "Bearer ";
 
@@ -65,8 +74,22 @@ record BearerTokens(
                 roles.addAll(AuthorityUtils.createAuthorityList(Role.MONITOR.authority()));
             }
             return new DefaultOAuth2AuthenticatedPrincipal(name + " (token)", jwt.getClaims(), roles);
+        } catch (JwtValidationException e) {
+            throw new BadOpaqueTokenException(explain(e, token), e);
         } catch (JwtException | JwtDecoderInitializationException e) { // also if the provider does not answer
             throw new BadOpaqueTokenException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Says which claim of a correctly signed token is wrong. Spring's message about the audience has no values. */
+    private String explain(JwtValidationException refusal, String token) {
+        try {
+            List<String> sent = JWTParser.parse(token).getJWTClaimsSet().getAudience();
+            return Collections.disjoint(sent, audiences)
+                    ? "the audience of the token is %s, but must include one of %s".formatted(sent, audiences)
+                    : String.valueOf(refusal.getMessage());
+        } catch (ParseException e) {
+            throw new IllegalStateException("The decoder has parsed this token before", e);
         }
     }
 }

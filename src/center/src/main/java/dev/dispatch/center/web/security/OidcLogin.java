@@ -25,10 +25,14 @@ import org.springframework.security.oauth2.client.oidc.userinfo.OidcUserService;
 import org.springframework.security.oauth2.client.registration.ClientRegistration;
 import org.springframework.security.oauth2.client.registration.ClientRegistrationRepository;
 import org.springframework.security.oauth2.client.userinfo.DefaultOAuth2UserService;
+import org.springframework.security.oauth2.client.userinfo.OAuth2UserRequest;
+import org.springframework.security.oauth2.client.web.DefaultOAuth2AuthorizationRequestResolver;
 import org.springframework.security.oauth2.client.web.OAuth2AuthorizationRequestRedirectFilter;
 import org.springframework.security.oauth2.core.OAuth2AuthenticationException;
 import org.springframework.security.oauth2.core.OAuth2Error;
+import org.springframework.security.oauth2.core.OAuth2ErrorCodes;
 import org.springframework.security.oauth2.core.http.converter.OAuth2AccessTokenResponseHttpMessageConverter;
+import org.springframework.security.oauth2.core.oidc.IdTokenClaimNames;
 import org.springframework.security.oauth2.core.oidc.user.DefaultOidcUser;
 import org.springframework.security.oauth2.core.oidc.user.OidcUser;
 import org.springframework.stereotype.Component;
@@ -45,6 +49,11 @@ class OidcLogin implements ClientRegistrationRepository {
     /** The code of the error if a user has no role; its description is the user's name. */
     static final String NO_ROLE = "no_role";
 
+    private static final String INVALID_USER = "invalid_user";
+
+    /** The codes of errors about the account. A login with another account can succeed. */
+    private static final Set<String> ACCOUNT_ERRORS = Set.of(NO_ROLE, INVALID_USER, OAuth2ErrorCodes.ACCESS_DENIED);
+
     private static final OAuth2Error UNAVAILABLE = new OAuth2Error("provider_unavailable");
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -52,6 +61,7 @@ class OidcLogin implements ClientRegistrationRepository {
     private final Map<String, ClientRegistration> known = new ConcurrentHashMap<>();
     private final Set<String> fetching = ConcurrentHashMap.newKeySet();
     private final OidcRequestCookies requests;
+    private final LoginPrompt prompt;
     private final String rolesClaim;
     private final RestClientAuthorizationCodeTokenResponseClient tokens =
             new RestClientAuthorizationCodeTokenResponseClient();
@@ -60,7 +70,8 @@ class OidcLogin implements ClientRegistrationRepository {
     @SuppressWarnings("removal") // Spring Security requests the attributes of users only by a RestTemplate
     OidcLogin(OAuth2ClientProperties settings, Cookies cookies, CenterProperties properties) {
         this.settings = settings;
-        requests = new OidcRequestCookies(cookies);
+        requests = new OidcRequestCookies(cookies, this);
+        prompt = new LoginPrompt(cookies);
         rolesClaim = properties.oidc().rolesClaim();
         SimpleClientHttpRequestFactory connections = new SimpleClientHttpRequestFactory();
         connections.setConnectTimeout(TIMEOUT);
@@ -71,7 +82,18 @@ class OidcLogin implements ClientRegistrationRepository {
         tokens.setRestClient(RestClient.create(http));
         DefaultOAuth2UserService attributes = new DefaultOAuth2UserService();
         attributes.setRestOperations(http);
-        users.setOauth2UserService(attributes);
+        users.setOauth2UserService(request -> attributes.loadUser(namedBySubject(request)));
+    }
+
+    /**
+     * Spring refuses user info without the attribute for the name, although the ID token may have that attribute. All
+     * user info has a subject. The name is read later, from the claims of both.
+     */
+    private static OAuth2UserRequest namedBySubject(OAuth2UserRequest request) {
+        ClientRegistration provider = ClientRegistration.withClientRegistration(request.getClientRegistration())
+                .userNameAttributeName(IdTokenClaimNames.SUB)
+                .build();
+        return new OAuth2UserRequest(provider, request.getAccessToken(), request.getAdditionalParameters());
     }
 
     /** @throws OAuth2AuthenticationException if the provider does not answer, or if another login waits for its answer: that uses one thread only */
@@ -108,13 +130,26 @@ class OidcLogin implements ClientRegistrationRepository {
     }
 
     void configure(HttpSecurity http, LoginController logins) {
+        DefaultOAuth2AuthorizationRequestResolver resolver = new DefaultOAuth2AuthorizationRequestResolver(this);
+        resolver.setAuthorizationRequestCustomizer(prompt::addTo);
+        http.logout(logout -> logout.addLogoutHandler((request, response, user) -> prompt.require()));
         http.oauth2Login(login -> login.loginPage("/login")
                 .authorizedClientService(new NoTokens())
-                .authorizationEndpoint(endpoint -> endpoint.authorizationRequestRepository(requests))
+                .authorizationEndpoint(endpoint ->
+                        endpoint.authorizationRequestResolver(resolver).authorizationRequestRepository(requests))
                 .tokenEndpoint(endpoint -> endpoint.accessTokenResponseClient(tokens))
                 .userInfoEndpoint(endpoint -> endpoint.oidcUserService(this::user))
-                .successHandler(logins::loggedIn)
-                .failureHandler(logins::failedAtProvider)
+                .successHandler((request, response, user) -> {
+                    prompt.clear();
+                    logins.loggedIn(request, response, user);
+                })
+                .failureHandler((request, response, failure) -> {
+                    if (failure instanceof OAuth2AuthenticationException e
+                            && ACCOUNT_ERRORS.contains(e.getError().getErrorCode())) {
+                        prompt.require();
+                    }
+                    logins.failedAtProvider(request, response, failure);
+                })
                 .withObjectPostProcessor(new ObjectPostProcessor<OAuth2AuthorizationRequestRedirectFilter>() {
                     @Override
                     public <O extends OAuth2AuthorizationRequestRedirectFilter> O postProcess(O filter) {
@@ -145,7 +180,7 @@ class OidcLogin implements ClientRegistrationRepository {
         try {
             user = users.loadUser(request);
         } catch (IllegalArgumentException e) { // such as a user without the attribute for the name
-            throw new OAuth2AuthenticationException(new OAuth2Error("invalid_user"), String.valueOf(e.getMessage()), e);
+            throw new OAuth2AuthenticationException(new OAuth2Error(INVALID_USER), String.valueOf(e.getMessage()), e);
         }
         String name = "%s (%s)"
                 .formatted(user.getName(), request.getClientRegistration().getRegistrationId());

@@ -5,20 +5,25 @@ import dev.dispatch.center.web.FormRedirect;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Duration;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.springframework.security.jackson.SecurityJacksonModules;
+import org.springframework.security.oauth2.client.registration.ClientRegistration;
+import org.springframework.security.oauth2.client.registration.ClientRegistrationRepository;
 import org.springframework.security.oauth2.client.web.AuthorizationRequestRepository;
 import org.springframework.security.oauth2.core.endpoint.OAuth2AuthorizationRequest;
 import org.springframework.security.oauth2.core.endpoint.OAuth2ParameterNames;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Keeps the request to an identity provider in a cookie until the provider sends the browser back. Each request has a cookie of its own, so
  * that several tabs can log in at once.
  */
-record OidcRequestCookies(Cookies cookies) implements AuthorizationRequestRepository<OAuth2AuthorizationRequest> {
+record OidcRequestCookies(Cookies cookies, ClientRegistrationRepository providers)
+        implements AuthorizationRequestRepository<OAuth2AuthorizationRequest> {
     /** The parameter and attribute for the page to which the login leads. */
     static final String RETURN_TO = "to";
 
@@ -27,20 +32,50 @@ record OidcRequestCookies(Cookies cookies) implements AuthorizationRequestReposi
 
     private static final String PURPOSE = "provider-";
 
-    /** Further ones replace the oldest: together, they must fit into the header of a request. */
-    private static final int MAX_REQUESTS = 5;
+    /**
+     * The room for the cookies of earlier logins, which is enough for four. A new cookie and all others must also fit
+     * into the header {@code Cookie}, for which nginx allows 8 KB.
+     */
+    private static final int MAX_EARLIER_BYTES = 4_500;
 
     private static final Duration LIFETIME = Duration.ofMinutes(10);
     private static final JsonMapper JSON = JsonMapper.builder()
-            .addModules(SecurityJacksonModules.getModules(OidcRequestCookies.class.getClassLoader()))
+            .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
             .build();
+
+    /**
+     * The parts of a request that the provider's settings do not have. The whole request is over twice as large.
+     *
+     * @param attributes the id of the provider, the nonce, the verifier of PKCE, and {@link #RETURN_TO}
+     */
+    private record PendingLogin(String state, String redirectUri, Map<String, Object> attributes) {}
 
     @Override
     public @Nullable OAuth2AuthorizationRequest loadAuthorizationRequest(HttpServletRequest request) {
-        String text = cookies.readSigned(purpose(request.getParameter(OAuth2ParameterNames.STATE)), LIFETIME);
+        PendingLogin login = read(request.getParameter(OAuth2ParameterNames.STATE));
+        if (login == null) {
+            return null;
+        }
+        ClientRegistration provider = providers.findByRegistrationId(
+                String.valueOf(login.attributes().get(OAuth2ParameterNames.REGISTRATION_ID)));
+        return provider == null
+                ? null
+                : OAuth2AuthorizationRequest.authorizationCode()
+                        .authorizationUri(Objects.requireNonNull(
+                                provider.getProviderDetails().getAuthorizationUri()))
+                        .clientId(provider.getClientId())
+                        .scopes(provider.getScopes())
+                        .state(login.state())
+                        .redirectUri(login.redirectUri())
+                        .attributes(login.attributes())
+                        .build();
+    }
+
+    private @Nullable PendingLogin read(@Nullable String state) {
+        String text = cookies.readSigned(purpose(state), LIFETIME);
         try {
-            return text == null ? null : JSON.readValue(text, OAuth2AuthorizationRequest.class);
-        } catch (JacksonException | IllegalArgumentException ofOtherVersion) {
+            return text == null ? null : JSON.readValue(text, PendingLogin.class);
+        } catch (JacksonException ofOtherVersion) {
             return null;
         }
     }
@@ -48,16 +83,27 @@ record OidcRequestCookies(Cookies cookies) implements AuthorizationRequestReposi
     @Override
     public void saveAuthorizationRequest(
             OAuth2AuthorizationRequest ofProvider, HttpServletRequest request, HttpServletResponse response) {
-        // browsers send the oldest first
-        Set<String> unfinished = cookies.readAll(PURPOSE).keySet();
-        unfinished.stream()
-                .limit(Math.max(0, unfinished.size() - MAX_REQUESTS + 1))
-                .forEach(cookies::delete);
+        deleteOldest();
         String page = FormRedirect.local(request.getParameter(RETURN_TO));
-        OAuth2AuthorizationRequest withPage = OAuth2AuthorizationRequest.from(ofProvider)
-                .attributes(attributes -> attributes.put(RETURN_TO, page.length() > MAX_RETURN_TO ? "/" : page))
-                .build();
-        cookies.sendSigned(purpose(ofProvider.getState()), JSON.writeValueAsString(withPage), LIFETIME);
+        Map<String, Object> attributes = new HashMap<>(ofProvider.getAttributes());
+        attributes.put(RETURN_TO, page.length() > MAX_RETURN_TO ? "/" : page);
+        PendingLogin login = new PendingLogin(
+                Objects.requireNonNull(ofProvider.getState()),
+                Objects.requireNonNull(ofProvider.getRedirectUri()),
+                attributes);
+        cookies.sendSigned(purpose(login.state()), JSON.writeValueAsString(login), LIFETIME);
+    }
+
+    /** Deletes the cookies of the oldest unfinished logins, until the others fit into their room. */
+    private void deleteOldest() {
+        Map<String, String> oldestFirst = cookies.readAll(PURPOSE);
+        int bytes = oldestFirst.values().stream().mapToInt(String::length).sum();
+        for (Map.Entry<String, String> cookie : oldestFirst.entrySet()) {
+            if (bytes > MAX_EARLIER_BYTES) {
+                cookies.delete(cookie.getKey());
+                bytes -= cookie.getValue().length();
+            }
+        }
     }
 
     /** Also notes the page to which the login leads as an attribute of the request. */

@@ -14,6 +14,8 @@ import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.security.autoconfigure.actuate.web.servlet.EndpointRequest;
 import org.springframework.boot.security.oauth2.server.resource.autoconfigure.OAuth2ResourceServerProperties;
@@ -97,14 +99,17 @@ class SecurityConfiguration {
             throw new StartRefusedException(
                     "An identity provider needs a DISPATCH_PASSWORD too: without one, everybody may do everything");
         }
-        if (decoder != null
-                && resourceServer.getObject().getJwt().getAudiences().stream().allMatch(String::isBlank)) {
+        List<String> audiences = decoder == null
+                ? List.of()
+                : resourceServer.getObject().getJwt().getAudiences();
+        if (decoder != null && audiences.stream().allMatch(String::isBlank)) {
             throw new StartRefusedException(
                     "SPRING_SECURITY_OAUTH2_RESOURCESERVER_JWT_AUDIENCES is not set: tokens for other programs would be accepted");
         }
         this.tokens = new BearerTokens(
                 settings.monitoring().token(),
                 decoder,
+                audiences,
                 settings.oidc().rolesClaim(),
                 settings.monitoring().open());
         this.logins = logins;
@@ -126,10 +131,9 @@ class SecurityConfiguration {
                 .addFilterBefore(this::identifyReader, BearerTokenAuthenticationFilter.class);
         if (properties.isLoginRequired()) {
             http.httpBasic(basic -> basic.authenticationEntryPoint(SecurityConfiguration::askForPassword))
-                    .oauth2ResourceServer(
-                            server -> server.authenticationEntryPoint(SecurityConfiguration::askForPassword)
-                                    .bearerTokenResolver(tokens)
-                                    .opaqueToken(opaque -> opaque.introspector(tokens)))
+                    .oauth2ResourceServer(server -> server.authenticationEntryPoint(SecurityConfiguration::refuseToken)
+                            .bearerTokenResolver(tokens)
+                            .opaqueToken(opaque -> opaque.introspector(tokens)))
                     .exceptionHandling(
                             errors -> errors.authenticationEntryPoint(SecurityConfiguration::askForPassword));
         }
@@ -231,6 +235,19 @@ class SecurityConfiguration {
                 HttpHeaders.WWW_AUTHENTICATE,
                 (script ? "X-Basic" : "Basic") + " realm=\"Dispatch\", charset=\"UTF-8\"");
         response.sendError(HttpStatus.UNAUTHORIZED.value(), LoginController.LOGIN_NEEDED + ", using HTTP Basic");
+    }
+
+    /** Tells the reason only to the audit trail, because the reason can name settings and addresses. */
+    private static void refuseToken(
+            HttpServletRequest request, HttpServletResponse response, AuthenticationException exception)
+            throws IOException {
+        // Spring replaces a message that is not ASCII, so the cause has the better one
+        request.setAttribute(
+                AuditFilter.REASON,
+                Objects.requireNonNullElse(exception.getCause(), exception).getMessage());
+        response.setHeader(HttpHeaders.WWW_AUTHENTICATE, "Bearer realm=\"Dispatch\", error=\"invalid_token\"");
+        response.sendError(
+                HttpStatus.UNAUTHORIZED.value(), "The bearer token is not valid. The audit trail has the reason.");
     }
 
     /** Refuses a request of a user who may only look, or a form without its token. */

@@ -22,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.springframework.web.util.UriUtils;
@@ -37,6 +38,9 @@ final class IdentityProvider implements AutoCloseable {
     volatile String user = "alice";
     volatile String audience = CLIENT;
     volatile Map<String, Object> claims = Map.of();
+
+    /** The claims of the user info, besides the subject. */
+    volatile Map<String, Object> userInfo = Map.of();
 
     IdentityProvider() {
         try {
@@ -56,6 +60,11 @@ final class IdentityProvider implements AutoCloseable {
                             "access_token", "unused",
                             "token_type", "Bearer",
                             "id_token", token(parameter(form, "code"))));
+        });
+        server.createContext("/userinfo", exchange -> {
+            Map<String, Object> info = new HashMap<>(userInfo);
+            info.putIfAbsent("sub", user);
+            answer(exchange, info);
         });
         server.createContext("/silent", HttpExchange::close);
         server.start();
@@ -92,6 +101,7 @@ final class IdentityProvider implements AutoCloseable {
                 "subject_types_supported", Set.of("public"),
                 "authorization_endpoint", issuer() + "/authorize",
                 "token_endpoint", issuer() + "/token",
+                "userinfo_endpoint", issuer() + "/userinfo",
                 "jwks_uri", issuer() + "/keys");
     }
 

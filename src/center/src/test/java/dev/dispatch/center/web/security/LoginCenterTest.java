@@ -60,6 +60,11 @@ abstract class LoginCenterTest {
         settings.add(client + "provider.castle.issuer-uri", provider::issuer);
         settings.add("spring.security.oauth2.resourceserver.jwt.issuer-uri", provider::issuer);
         settings.add("spring.security.oauth2.resourceserver.jwt.audiences", () -> IdentityProvider.CLIENT);
+        // the same provider, with another claim for the name
+        settings.add(client + "registration.tower.client-id", () -> IdentityProvider.CLIENT);
+        settings.add(client + "registration.tower.scope", () -> "openid");
+        settings.add(client + "provider.tower.issuer-uri", provider::issuer);
+        settings.add(client + "provider.tower.user-name-attribute", () -> "preferred_username");
         settings.add(client + "registration.gone.client-id", () -> IdentityProvider.CLIENT);
         settings.add(client + "provider.gone.issuer-uri", () -> provider.issuer() + "/silent");
         // a provider whose tokens nobody gives out

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import jakarta.servlet.ServletException;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.springframework.mock.web.MockFilterChain;
 import org.springframework.mock.web.MockHttpServletRequest;
@@ -16,7 +17,7 @@ import org.springframework.security.web.authentication.WebAuthenticationDetails;
 
 class LoginThrottleTests {
     private final LoginThrottle throttle =
-            new LoginThrottle(new SimpleMeterRegistry(), new BearerTokens(null, null, "roles", false));
+            new LoginThrottle(new SimpleMeterRegistry(), new BearerTokens(null, null, List.of(), "roles", false));
 
     @Test
     void guessesOfAllAddressesCountEvenWithATokenBesideTheForm() throws ServletException, IOException {

@@ -7,28 +7,39 @@ import dev.dispatch.center.DispatchApplication;
 import dev.dispatch.center.web.Cookies;
 import dev.dispatch.center.web.Visitor;
 import dev.dispatch.grid.settings.StartRefusedException;
+import java.net.HttpCookie;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.security.jackson.SecurityJacksonModules;
+import org.springframework.security.oauth2.core.endpoint.OAuth2AuthorizationRequest;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Logins by an identity provider. */
 class OidcLoginTests extends LoginCenterTest {
     private static final String LINK = "/oauth2/authorization/castle";
+    private static final String WITH_USERNAME = "/oauth2/authorization/tower";
+    private static final String PROMPT = "prompt=login";
 
     @BeforeEach
+    @AfterEach
     void reset() {
+        provider.userInfo = Map.of();
         provider.user = "alice";
         provider.audience = IdentityProvider.CLIENT;
         provider.claims = Map.of("realm", Map.of("roles", List.of("other", "dispatcher")));
@@ -90,6 +101,65 @@ class OidcLoginTests extends LoginCenterTest {
         awaitAudited("LOGIN_FAILED", "alice (castle)", "at an identity provider: the claim realm.roles has no role");
     }
 
+    @Test
+    void providerAsksForTheAccountAfterALogoutUntilTheNextLogin() {
+        logInAtProvider("");
+        assertThat(location(visitor.get(LINK))).doesNotContain(PROMPT);
+
+        visitor.page("/");
+        visitor.form("/logout", Map.of());
+
+        assertThat(location(visitor.get(LINK))).contains(PROMPT);
+        assertThat(location(visitor.get(LINK))).as("after an unfinished login").contains(PROMPT);
+        logInAtProvider("");
+        assertThat(location(visitor.get(LINK))).doesNotContain(PROMPT);
+    }
+
+    @Test
+    void providerAsksForTheAccountAfterALoginWithoutRole() {
+        provider.claims = Map.of();
+
+        logInAtProvider("");
+
+        assertThat(location(visitor.get(LINK))).contains(PROMPT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"access_denied, true", "temporarily_unavailable, false"})
+    void providerAsksForTheAccountAfterItHasRefusedOne(String error, boolean asks) {
+        String answer = askProvider(LINK).replaceFirst("code=[^&]*", "error=" + error);
+
+        assertThat(location(visitor.get(answer))).startsWith("/login?problem=PROVIDER");
+
+        assertThat(location(visitor.get(LINK)).contains(PROMPT)).isEqualTo(asks);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nameComesFromTheIdTokenOrFromTheUserInfo(boolean isInIdToken) {
+        Map<String, Object> name = Map.of("preferred_username", "Alice Liddell");
+        Map<String, Object> role = provider.claims;
+        provider.claims = isInIdToken ? name : role;
+        provider.userInfo = isInIdToken ? role : name;
+
+        visitor.get(askProvider(WITH_USERNAME));
+
+        assertThat(visitor.page("/").body()).contains("Logged in as Alice Liddell (tower).");
+    }
+
+    @Test
+    void userWithoutNameIsNotLoggedIn() {
+        assertThat(location(visitor.get(askProvider(WITH_USERNAME)))).startsWith("/login?problem=PROVIDER");
+        assertThat(location(visitor.get(WITH_USERNAME))).contains(PROMPT);
+    }
+
+    @Test
+    void userInfoOfAnotherUserIsRefused() {
+        provider.userInfo = Map.of("sub", "bob");
+
+        assertThat(location(logInAtProvider(""))).startsWith("/login?problem=PROVIDER");
+    }
+
     /** Several tabs can log in at once; those that nobody finishes are forgotten. */
     @Test
     void browserRemembersItsLatestLogins() {
@@ -105,6 +175,26 @@ class OidcLoginTests extends LoginCenterTest {
         assertThat(location(visitor.get(last))).isEqualTo("/?search=6");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 499})
+    void cookiesOfUnfinishedLoginsFitIntoAHeaderOfNginx(int lengthOfPage) {
+        String link = LINK + "?to=/" + "x".repeat(lengthOfPage);
+        Map<String, String> cookies = new HashMap<>();
+        for (int login = 0; login < 10; login++) {
+            for (String header : visitor.get(link).headers().allValues("Set-Cookie")) {
+                HttpCookie cookie = HttpCookie.parse(header).get(0);
+                cookies.put(cookie.getName(), cookie.hasExpired() ? "" : header.replaceAll(";.*", "; "));
+            }
+            // nginx allows 8 KB, and the browser has other cookies too
+            assertThat(String.join("", cookies.values())).hasSizeLessThan(6_500);
+        }
+        String first = askProvider(link);
+        String second = askProvider(link);
+
+        assertThat(List.of(first, second))
+                .allSatisfy(tab -> assertThat(location(visitor.get(tab))).matches("/x*"));
+    }
+
     @Test
     void answerOfProviderCountsOnlyWithTheCookieOfItsRequest() {
         HttpResponse<String> redirect = visitor.get(LINK + "?to=/" + "x".repeat(499));
@@ -113,8 +203,7 @@ class OidcLoginTests extends LoginCenterTest {
                 .map(each -> each.replaceAll(";.*", ""))
                 .findFirst()
                 .orElseThrow();
-        assertThat(cookie)
-                .hasSizeLessThan(3500); // browsers accept 4,096 bytes, and real providers have longer addresses
+        assertThat(cookie).hasSizeLessThan(2000); // nginx allows 4 KB for all headers of a response
         int end = cookie.length() - 10; // in the signature
         String changed = cookie.substring(0, end) + (cookie.charAt(end) == 'M' ? 'N' : 'M') + cookie.substring(end + 1);
         String answer = answerOfProvider(redirect);
@@ -136,6 +225,29 @@ class OidcLoginTests extends LoginCenterTest {
                 "{\"@class\": \"org.springframework.security.oauth2.core.endpoint.OAuth2AuthorizationRequest\"}"
             })
     void cookieOfOtherVersionMeansToLogInAgain(String json, @Autowired Cookies cookies) {
+        assertThat(finishLogin(json, cookies)).startsWith("/login?problem=NO_COOKIE");
+    }
+
+    /** Earlier versions keep the whole request in the cookie. */
+    @Test
+    void loginThatAnEarlierVersionBeganEndsHere(@Autowired Cookies cookies) {
+        OAuth2AuthorizationRequest request = OAuth2AuthorizationRequest.authorizationCode()
+                .authorizationUri(provider.issuer() + "/authorize")
+                .clientId(IdentityProvider.CLIENT)
+                .scope("openid")
+                .state("1")
+                .redirectUri(visitor.origin() + "/login/oauth2/code/castle")
+                .attributes(Map.of("registration_id", "castle", "to", "/?search=old"))
+                .build();
+        JsonMapper json = JsonMapper.builder()
+                .addModules(SecurityJacksonModules.getModules(getClass().getClassLoader()))
+                .build();
+
+        assertThat(finishLogin(json.writeValueAsString(request), cookies)).isEqualTo("/?search=old");
+    }
+
+    /** Returns the page to which the answer of the provider leads, if the cookie of the login has this text. */
+    private String finishLogin(String json, Cookies cookies) {
         MockHttpServletResponse response = new MockHttpServletResponse();
         RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(new MockHttpServletRequest(), response));
         cookies.sendSigned("provider-1", json, Duration.ofMinutes(1));
@@ -143,8 +255,7 @@ class OidcLoginTests extends LoginCenterTest {
         String cookie = String.valueOf(response.getHeader("Set-Cookie")).replaceAll(";.*", "");
 
         String answer = "/login/oauth2/code/castle?code=1&state=1";
-        assertThat(location(visitor.get(answer, "Cookie", cookie, "Accept", "text/html")))
-                .startsWith("/login?problem=NO_COOKIE");
+        return location(visitor.get(answer, "Cookie", cookie, "Accept", "text/html"));
     }
 
     @Test
@@ -185,6 +296,29 @@ class OidcLoginTests extends LoginCenterTest {
             assertThat(foreign.statusCode()).isEqualTo(401);
             assertThat(foreign.body()).contains("\"status\":401");
         }
+    }
+
+    @Test
+    void auditTrailSaysWhyATokenIsRefused() {
+        provider.audience = "account";
+        HttpResponse<String> refused = post(provider);
+
+        assertThat(refused.statusCode()).isEqualTo(401);
+        assertThat(refused.headers().firstValue("WWW-Authenticate"))
+                .hasValue("Bearer realm=\"Dispatch\", error=\"invalid_token\"");
+        assertThat(Visitor.json(refused).path("detail").asString())
+                .isEqualTo("The bearer token is not valid. The audit trail has the reason.");
+        String entry = "POST /api/heroes, status 401: ";
+        awaitAudited(
+                "REFUSED",
+                "nobody",
+                entry + "the audience of the token is [account], but must include one of [dispatch]");
+
+        provider.audience = IdentityProvider.CLIENT;
+        provider.claims = Map.of("iss", "https://other.example");
+        post(provider);
+        awaitAudited(
+                "REFUSED", "nobody", entry + "An error occurred while attempting to decode the Jwt: The iss claim");
     }
 
     private HttpResponse<String> post(IdentityProvider issuer) {
