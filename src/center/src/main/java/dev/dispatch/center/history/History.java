@@ -35,6 +35,7 @@ public class History {
     private static final Duration WRITTEN_AFTER = Duration.ofMillis(1_500);
 
     private static final Duration READ_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration FALLS_TIMEOUT = Duration.ofMillis(200);
     private static final Logger log = LoggerFactory.getLogger(History.class);
 
     /** One entry for each city and window. */
@@ -47,7 +48,9 @@ public class History {
     private final LocalCenter center;
     private final InstantSource clock;
     private final BackgroundQuery<Timeline> query;
+    private final BackgroundQuery<Long> fallsQuery;
     private volatile Timeline cached = new Timeline(0, new TreeMap<>(), Map.of());
+    private volatile long cachedFalls;
 
     /** The first report of the current window. */
     private @Nullable CenterReport first;
@@ -69,17 +72,42 @@ public class History {
         this.center = center;
         this.clock = clock;
         this.query = new BackgroundQuery<>("history", Duration.ofSeconds(1), failures);
+        this.fallsQuery = new BackgroundQuery<>("falls", Duration.ofMillis(500), failures);
     }
 
     /** Returns the cached timeline. If it is stale or a slow center is missing, waits for a read, which times out after half a second. */
     public Timeline latest() {
-        long window = Sample.windowAt(clock.millis() - WRITTEN_AFTER.toMillis()) - 1;
+        long window = latestWindow();
         if (window == cached.window() && cached.isComplete()) {
             return cached;
         }
         return query.run(() -> cached = read(window), READ_TIMEOUT)
                 .exceptionally(failure -> cached)
                 .join();
+    }
+
+    /**
+     * Returns how many heroes have fallen since the start of the {@linkplain #latest timeline}, up to the latest report of
+     * each center. Returns the last result if a center does not answer within 200 ms.
+     */
+    public long falls() {
+        return fallsQuery
+                .run(() -> cachedFalls = countFalls(), FALLS_TIMEOUT)
+                .exceptionally(failure -> cachedFalls)
+                .join();
+    }
+
+    private long countFalls() {
+        long beforeTimeline = latestWindow() - Sample.WINDOWS;
+        return samples.values().stream()
+                .filter(sample -> sample.window() > beforeTimeline)
+                .mapToLong(Sample::falls)
+                .sum();
+    }
+
+    /** The latest window that all centers should have finished. */
+    private long latestWindow() {
+        return Sample.windowAt(clock.millis() - WRITTEN_AFTER.toMillis()) - 1;
     }
 
     private Timeline read(long window) {
@@ -119,9 +147,9 @@ public class History {
     }
 
     private Sample sample(CenterReport from, CenterReport to, long millis, double heroes) {
-        double seconds = millis / 1e3;
-        double turnsPerSecond = (to.turns() - from.turns()) / seconds;
-        double fallsPerSecond = (to.fallen() - from.fallen()) / seconds;
+        double turnsPerSecond = (to.turns() - from.turns()) / (millis / 1e3);
+        // Always over a whole window, so that Sample.falls is exact even if a report is late
+        double fallsPerSecond = (to.fallen() - from.fallen()) / (Sample.WINDOW_MILLIS / 1e3);
         return new Sample(center.city(), windowOf(from), heroes, turnsPerSecond, fallsPerSecond, lateMillis);
     }
 

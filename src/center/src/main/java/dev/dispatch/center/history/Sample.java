@@ -15,6 +15,11 @@ public record Sample(
     /** The number of windows that are kept: 15 minutes. */
     public static final int WINDOWS = 90;
 
+    /** The number of heroes that fell in the window. */
+    long falls() {
+        return Math.round(fallsPerSecond * WINDOW_MILLIS / 1e3);
+    }
+
     /** The window of a time in epoch milliseconds. */
     public static long windowAt(long millis) {
         return millis / WINDOW_MILLIS;

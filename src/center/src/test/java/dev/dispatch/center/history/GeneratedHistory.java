@@ -1,5 +1,8 @@
 package dev.dispatch.center.history;
 
+import static org.awaitility.Awaitility.await;
+
+import com.hazelcast.core.HazelcastInstance;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,5 +30,18 @@ public final class GeneratedHistory {
             }
         }
         totals.forEach(history::addTotal);
+    }
+
+    /** Adds falls to the window of {@code now}. */
+    public static void addFalls(History history, long now, int falls) {
+        history.add(new Sample("Arena", Sample.windowAt(now), 0, 0, falls * 1e3 / Sample.WINDOW_MILLIS, 0));
+    }
+
+    /** Removes all samples. Their falls would change the pages of later tests, whose heroes are immortal. */
+    public static void clear(History history, HazelcastInstance hazelcast) {
+        await().until(() -> {
+            hazelcast.getMap(History.MAP).clear();
+            return history.falls() == 0;
+        });
     }
 }

@@ -101,12 +101,7 @@ class HistoryTests extends SharedClusterTest {
 
     @Test
     void sampleHasRatesOfItsWindow() {
-        History history = new History(
-                gotham.hazelcast(),
-                gotham.bean(HeroCounter.class),
-                gotham.centers().self(),
-                cluster.clock(),
-                gotham.bean(TaskFailures.class));
+        History history = newHistory();
         long start = (Sample.windowAt(cluster.now()) + 1) * Sample.WINDOW_MILLIS;
 
         history.on(report(start, 10, 100, 0, 999));
@@ -126,12 +121,7 @@ class HistoryTests extends SharedClusterTest {
 
     @Test
     void ratesHoldWhenACenterJoinsReportsLateAndEnds() {
-        History history = new History(
-                gotham.hazelcast(),
-                gotham.bean(HeroCounter.class),
-                gotham.centers().self(),
-                cluster.clock(),
-                gotham.bean(TaskFailures.class));
+        History history = newHistory();
         long window = Sample.windowAt(cluster.now()) + 1;
         long start = window * Sample.WINDOW_MILLIS;
 
@@ -151,6 +141,33 @@ class HistoryTests extends SharedClusterTest {
                         new Sample("Gotham", window + 1, 40, 10, 0, 0),
                         new Sample("Gotham", window + 2, 40, 10, 0, 0),
                         new Sample("Gotham", window + 3, Double.NaN, 7, 0.1, 5)));
+    }
+
+    @Test
+    void fallsAddUpExactlyAndIncludeTheUnfinishedWindow() {
+        History history = newHistory();
+        long window = Sample.windowAt(cluster.now()) + 1;
+        long start = window * Sample.WINDOW_MILLIS;
+        cluster.pass(Duration.ofMillis(start + 22_000 - cluster.now()));
+
+        history.add(new Sample("Lost", window, Double.NaN, 1, 0.7, 0));
+        history.on(report(start, 900, 0, 0, 0));
+        history.on(report(start + 13_000, 600, 1_000, 300, 0)); // late
+        history.on(report(start + 20_000, 500, 2_000, 400, 0));
+        history.on(report(start + 21_000, 497, 2_100, 403, 0));
+
+        await().untilAsserted(() -> assertThat(history.falls()).isEqualTo(410));
+        cluster.pass(WINDOW.multipliedBy(Sample.WINDOWS));
+        await().untilAsserted(() -> assertThat(history.falls()).isEqualTo(3));
+    }
+
+    private History newHistory() {
+        return new History(
+                gotham.hazelcast(),
+                gotham.bean(HeroCounter.class),
+                gotham.centers().self(),
+                cluster.clock(),
+                gotham.bean(TaskFailures.class));
     }
 
     private void sampleWindows(int windows) {

@@ -120,10 +120,30 @@ class LivePageBrowserTests {
     }
 
     @Test
+    void onAPhoneHeroesShowBelowThreeCards() {
+        browser.resize(390, 844);
+        registry.enlist(new WorkerName("Thumbelina"));
+
+        Object bottomOfFirstHero = browser.show("/").run("""
+                const card = document.querySelector(".centers .card");
+                card.after(card.cloneNode(true), card.cloneNode(true));
+                return Math.round(document.querySelector("#heroes tbody tr").getBoundingClientRect().bottom);
+                """);
+
+        assertThat((Long) bottomOfFirstHero).isLessThan(844);
+        assertThat(browser.find(".centers [id^=shutdown-button]").isDisplayed()).isTrue();
+        assertThat(browser.find(".centers dl").isDisplayed()).isFalse();
+        browser.click("#center-details");
+        assertThat(browser.find(".centers dl").isDisplayed()).isTrue();
+    }
+
+    @Test
     void onAPhoneALostCenterHasASmallCard() {
         browser.resize(390, 844);
 
-        Object share = browser.show("/").run("""
+        browser.show("/").click("#center-details");
+
+        Object share = browser.run("""
                 const running = document.querySelector(".centers .card");
                 running.insertAdjacentHTML("afterend", '<li class="card lost"><h3>Capitol</h3><p>had 7 superheroes</p></li>');
                 return Math.round(100 * running.nextElementSibling.offsetHeight / running.offsetHeight);

@@ -3,6 +3,7 @@ package dev.dispatch.center.live;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.history.GeneratedHistory;
 import dev.dispatch.center.history.History;
 import dev.dispatch.center.registry.HeroEnlistment;
@@ -28,10 +29,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
 /** The compressed size of a page with 50 heroes, its scripts, and its pushes. */
@@ -53,6 +56,11 @@ record TransferSizeTests(@LocalServerPort int port, HeroEnlistment registry, Her
         }
         GeneratedHistory.fill(
                 history, List.of("Capitol", "Gotham", "Metropolis"), System.currentTimeMillis(), new Random(1));
+    }
+
+    @AfterAll
+    static void clearHistory(@Autowired History history, @Autowired HazelcastInstance hazelcast) {
+        GeneratedHistory.clear(history, hazelcast);
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.dispatch.center.web.console;
 
 import dev.dispatch.center.feed.FeedEvent;
 import dev.dispatch.center.history.HeroCount;
+import dev.dispatch.center.history.History;
 import dev.dispatch.center.history.Timeline;
 import dev.dispatch.center.superhero.CountFormat;
 import dev.dispatch.center.web.EventTypes;
@@ -62,10 +63,22 @@ public record Section(
         return Map.of(
                 "centers", CenterCard.all(from, count),
                 "total", CountFormat.superheroes(count.total()),
+                "falls", falls(from.history()),
                 "undone", from.terminations().recentlyUndone(),
                 "unsaved", from.store().failure() != null,
                 "alone", Objects.requireNonNullElse(from.alone().warning(), ""),
                 "shortage", gate.hasEnoughInstances() ? "" : gate.shortage());
+    }
+
+    /** The text after the total, which explains why the total drops. Covers the time of the charts; empty without falls. */
+    private static String falls(History history) {
+        long falls = history.falls();
+        return falls == 0
+                ? ""
+                : "; %s fell in the last %s"
+                        .formatted(
+                                CountFormat.number(falls),
+                                TimeAxis.of(history.latest()).length());
     }
 
     /** The latest events of some types; of all types if the set is empty. */

@@ -3,6 +3,8 @@ package dev.dispatch.center.web.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.center.history.GeneratedHistory;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
 import dev.dispatch.grid.settings.DispatchProperties;
@@ -13,6 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
 
 /** The page without JavaScript. */
 @CenterTest
@@ -36,6 +39,20 @@ record PageTests(Visitor visitor, DispatchProperties properties, Sections sectio
                         () -> assertThat(visitor.page("/").body())
                                 .containsPattern(
                                         "<svg viewBox=\"-2 -2 364 104\"[^>]*>\\s*<title[^>]*>Heroes over the last \\d+ (seconds|minutes), [^:]+: now "));
+    }
+
+    @Test
+    void totalSaysHowManyHeroesFell(@Autowired HazelcastInstance hazelcast) {
+        assertThat(visitor.page("/").body()).contains(">0 superheroes in all<");
+
+        GeneratedHistory.addFalls(sections.history(), sections.clusterClock().millis(), 1_058);
+
+        try {
+            await().untilAsserted(() -> assertThat(visitor.page("/").body())
+                    .containsPattern(">0 superheroes in all; 1,058 fell in the last \\d+ (seconds|minutes)<"));
+        } finally {
+            GeneratedHistory.clear(sections.history(), hazelcast);
+        }
     }
 
     @Test
