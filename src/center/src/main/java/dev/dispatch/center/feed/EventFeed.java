@@ -105,7 +105,7 @@ public class EventFeed {
 
     @EventListener
     void on(Takeover takeover) {
-        String text = "%s moved from %s to %s, %s"
+        String text = "%s moved from %s to %s and resumed %s"
                 .formatted(
                         CountFormat.superheroes(takeover.heroes()),
                         takeover.from(),

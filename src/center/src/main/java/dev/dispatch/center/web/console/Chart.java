@@ -40,7 +40,7 @@ record Chart(String id, String title, TimeAxis axis, String top, String summary,
             HEROES,
             TURNS,
             new Metric("falls", "Falls per minute", "", 1, sample -> sample.fallsPerSecond() * 60, Double::sum),
-            new Metric("lateness", "Maximum lateness", " ms", 0, Sample::lateMillis, Double::max));
+            new Metric("lateness", "Maximum lateness of all superheroes", " ms", 0, Sample::lateMillis, Double::max));
 
     /**
      * A line of a chart.

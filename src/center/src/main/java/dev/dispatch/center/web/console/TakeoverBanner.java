@@ -32,13 +32,14 @@ record TakeoverBanner(String reason, String text, List<String> cities) {
         String from = list(summary.from());
         String to = list(summary.to());
         String reason = describe(summary.reason(), from, to);
-        String text = "%s moved from %s to %s, %s%s."
+        String text = "%s moved from %s to %s%s. %s resumed %s."
                 .formatted(
                         CountFormat.superheroes(summary.heroes()),
                         from,
                         to,
-                        CountFormat.lateness(summary.gapMillis()),
-                        summary.complete() ? ", none lost" : "");
+                        summary.complete() ? ", none lost" : "",
+                        summary.heroes() == 1 ? "It" : "They",
+                        CountFormat.lateness(summary.gapMillis()));
         return new TakeoverBanner(
                 reason.isEmpty() ? "" : reason + ".",
                 text,
