@@ -23,8 +23,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntConsumer;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -92,17 +90,8 @@ public final class MeasureOldSnapshot {
 
     /** The argument is the number of workers that share the dead rows and the commits. */
     public static void main(String[] arguments) throws SQLException {
-        int port = FreePorts.first();
-        try (ConfigurableApplicationContext application = new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
-                .properties(
-                        "spring.config.name=none",
-                        "spring.main.banner-mode=off",
-                        "logging.level.root=warn",
-                        "dispatch.store.type=application",
-                        "dispatch.cluster.name=snapshot-" + port,
-                        "dispatch.cluster.port=" + port,
-                        "dispatch.cluster.members=127.0.0.1:" + port)
+        try (ConfigurableApplicationContext application = MeasuredInstance.builder(Application.class, FreePorts.first())
+                .properties("dispatch.store.type=application")
                 .run()) {
             new MeasureOldSnapshot(application).run(arguments.length == 0 ? 1_000 : Integer.parseInt(arguments[0]));
         }
