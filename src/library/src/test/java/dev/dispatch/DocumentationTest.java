@@ -280,7 +280,7 @@ class DocumentationTest {
 
     private static Page read(Path path) {
         try {
-            return new Page(path, Files.readString(path));
+            return new Page(path, Files.readString(path).replace("\r\n", "\n"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

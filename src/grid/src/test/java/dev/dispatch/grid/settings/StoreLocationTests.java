@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dispatch.testing.TestSettings;
+import java.io.File;
 import org.junit.jupiter.api.Test;
 
 class StoreLocationTests {
@@ -41,6 +42,6 @@ class StoreLocationTests {
     }
 
     private static String location(String... settings) {
-        return StoreLocation.of(TestSettings.of(settings)).toString();
+        return StoreLocation.of(TestSettings.of(settings)).toString().replace(File.separatorChar, '/');
     }
 }

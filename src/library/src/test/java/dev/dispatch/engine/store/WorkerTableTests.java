@@ -547,7 +547,7 @@ class WorkerTableTests {
             return new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_workers", String.class);
         }
         String guide = Files.readString(Path.of("docs/library/store.md"));
-        String sql = guide.split("```sql\n", -1)[1].split("```", -1)[0].replace("'devices'", "'sites'");
+        String sql = guide.split("```sql\\R", -1)[1].split("```", -1)[0].replace("'devices'", "'sites'");
         return new JdbcTemplate(pool)
                 .query(
                         database == TestDatabase.POSTGRESQL
