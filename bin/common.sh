@@ -141,6 +141,9 @@ unset_settings() {
   unset "${!DISPATCH_@}" "${!SPRING_@}" "${!SERVER_@}" "${!MANAGEMENT_@}" "${!LOGGING_@}" PORT CITY_NAME
 }
 
+# The exit status of a training run whose center has not answered in time, as on a busy machine
+too_slow=75
+
 # train JAVA OPTION... -jar JAR: starts a center alone, creates heroes, requests pages and shuts the center down, so that the
 # JVM learns the classes that a center loads. Prints the center's output; fails if the center does not do what it should.
 train() (
@@ -170,13 +173,17 @@ train() (
   if [ -n "$port" ]; then
     request POST "$port" /api/heroes/batch 'Content-Type: application/json' '{"count": 20}' >>"$log"
     for path in / /api/heroes /api/centers /api/cluster /api/events /readyz /livez; do
-      [[ $(get "$port" "$path") == HTTP/1.?' 200'* ]] || {
-        echo "the center does not answer $path" >>"$log"
-        status=1
-      }
+      case $(get "$port" "$path") in
+        HTTP/1.?' 200'*) continue ;;
+        '') status=$too_slow ;;
+        *) status=1 ;;
+      esac
+      echo "the center does not answer $path" >>"$log"
     done
     kill -TERM "$pid"
     wait "$pid" || [ "$?" -eq 143 ] || status=1
+  elif kill -0 "$pid" 2>/dev/null; then
+    status=$too_slow
   else
     status=1
   fi

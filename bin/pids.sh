@@ -1,4 +1,4 @@
-# Process id files, by which bin/cluster stop finds what does not answer at a port yet, and bin/example finds an earlier start.
+# Process id files, by which bin/cluster stop finds what does not answer at a port yet, and other scripts find an earlier run.
 # shellcheck shell=bash disable=SC2034  # the scripts use the variables
 
 # The ports of the centers of bin/cluster
@@ -8,12 +8,14 @@ pid_files=target/pids
 # process_fact PID started|cpu: when a process started, or how much processor time it has used; nothing if it has ended.
 # The values are only for comparison. Small Linux images have no ps, and macOS has no /proc
 process_fact() {
-  local stat fields
+  local stat fields boot=
   if [ -e /proc/self/stat ]; then
     { read -r stat <"/proc/$1/stat"; } 2>/dev/null || return 0
     read -ra fields <<<"${stat##*) }"
     if [ "${fields[0]}" = Z ]; then return; fi
-    if [ "$2" = cpu ]; then echo $((fields[11] + fields[12])); else echo "${fields[19]} $(</proc/sys/kernel/random/boot_id)"; fi
+    # Git Bash has no boot id
+    { read -r boot </proc/sys/kernel/random/boot_id; } 2>/dev/null || true
+    if [ "$2" = cpu ]; then echo $((fields[11] + fields[12])); else echo "${fields[19]} $boot"; fi
   elif [ "$2" = cpu ]; then
     ps -o time= -p "$1" || true
   else

@@ -146,6 +146,48 @@ class ClusterScriptTests {
     }
 
     @Test
+    void oneTrainingRunsAtATimeAndAtLowPriority() throws IOException {
+        copyBuild("touch training-$$; nice >niceness; CITY_NAME=training exec jdk/bin/java");
+        outputOfStart();
+        await().until(() -> isRunning("training"));
+        assertThat(project.resolve("niceness")).hasContent("19");
+
+        ProcessHandle.of(pid("Capitol")).ifPresent(ProcessHandle::destroy);
+        await().until(() -> Files.readString(project.resolve("log")).contains("Capitol has ended"));
+        assertThat(outputOfStart()).contains("Capitol has the process id").doesNotContain("training");
+
+        start("bin/build", Map.of());
+        await().until(() -> Files.readString(project.resolve("log")).contains("waiting for another training run"));
+        long first = pid("training");
+        assertThat(project.toFile().list())
+                .filteredOn(name -> name.startsWith("training-"))
+                .hasSize(1);
+
+        scripts.get(0).destroy();
+        await().until(() -> pid("training") != first);
+    }
+
+    @Test
+    void trainingIsRepeatedAfterATimeoutButNotAfterAFailure() throws IOException {
+        copyBuild("if [ -e broken ]; then exit 1; fi; exec sleep 300");
+        write("bin/common.sh", Files.readString(Path.of("bin/common.sh")).replace("-lt 180", "-lt 1"));
+        assertThat(outputOfBuild()).contains("the training run has timed out");
+
+        write("broken", "");
+        write("bin/common.sh", Files.readString(Path.of("bin/common.sh")));
+        assertThat(outputOfBuild()).contains("the training run failed");
+        assertThat(outputOfBuild()).isEmpty();
+    }
+
+    @Test
+    void gitBashIsAdvisedToStopByCommand() throws IOException {
+        start("bin/cluster", Map.of("OSTYPE", "msys"));
+
+        await().until(() -> Files.readString(project.resolve("log")).contains("on Windows, Ctrl-C kills the centers"));
+        assertThat(CITIES).allMatch(this::isRunning);
+    }
+
+    @Test
     void stopFailsTheBuildTaskAndTheNextBuildStartsOver() throws IOException {
         write("bin/build", Files.readString(Path.of("bin/build")));
         write("mvnw", """
@@ -244,6 +286,28 @@ class ClusterScriptTests {
         Path log = project.resolve("log");
         await().until(() -> Files.readString(log).contains("Ctrl-C") || !script.isAlive());
         return Files.readString(log);
+    }
+
+    private String outputOfBuild() throws IOException {
+        assertThat(start("bin/build", Map.of()).onExit().join().exitValue()).isZero();
+        return Files.readString(project.resolve("log"));
+    }
+
+    /** Copies the real {@code bin/build}, for which only the training run is left to do. Its JVM runs this command. */
+    private void copyBuild(String training) throws IOException {
+        write("bin/build", Files.readString(Path.of("bin/build")));
+        String built = """
+                cd "$0"
+                mkdir -p src/{grid,center}/src/main src/center/target
+                touch -t 202601010000 LICENSE pom.xml src/{grid,center}/{pom.xml,src/main}
+                touch target/dispatch.jar src/center/target/dispatch.jar target/center/lib
+                """;
+        assertThat(Answer.of(Map.of(), "bash", "-ec", built, project.toString()))
+                .isEqualTo(new Answer(0, ""));
+        String java = Files.readString(project.resolve("jdk/bin/java"));
+        write(
+                "jdk/bin/java",
+                java.replace("bash\n", "bash\nif [[ $* == *=training-* ]]; then %s; fi\n".formatted(training)));
     }
 
     private int port(String city) {
