@@ -67,3 +67,29 @@ jobs:
             src/*/target/*-reports
             target/**/*.log
             target/**/*.png
+
+  quick:
+    # Not for the nightly and release workflows
+    if: ${{ !inputs.script }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          # The commands of the task "Run Unit Tests"
+          - system: windows-latest
+            command: .\mvnw.cmd test "-Dcyclonedx.skip=true"
+          - system: macos-latest
+            command: bin/test --verbose
+    name: quick tests on ${{ matrix.system }}
+    runs-on: ${{ matrix.system }}
+    # These systems are untested. Delete this line when both jobs have passed
+    continue-on-error: true
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: ${{ matrix.command }}
