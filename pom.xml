@@ -225,6 +225,10 @@
                                 <include>src/main/resources/**/*.properties</include>
                                 <include>src/*/resources/**/*.yaml</include>
                             </includes>
+                            <excludes>
+                                <!-- Spotless would replace CRLF, which cmd needs -->
+                                <exclude>bin/*.cmd</exclude>
+                            </excludes>
                             <trimTrailingWhitespace/>
                             <endWithNewline/>
                         </format>

@@ -49,6 +49,14 @@ class EditorTaskTests {
                 .allMatch(task -> task.has("command") == task.path("windows").has("command"));
     }
 
+    /** The default shell can be PowerShell, cmd or Git Bash, and each has another syntax. */
+    @Test
+    void eachCommandForWindowsNamesItsShell() {
+        assertThat(TASKS.findValues("windows"))
+                .isNotEmpty()
+                .allMatch(windows -> windows.at("/options/shell/executable").isString());
+    }
+
     @Test
     void buildShowsItsTerminal() {
         assertThat(task("Build Dispatch").path("presentation").propertyNames()).doesNotContain("reveal");

@@ -1,0 +1,71 @@
+@echo off
+rem bin/cluster for Windows.
+rem
+rem bin\cluster.cmd          builds, and starts each of the three dispatch centers that is down, in a window of its own
+rem bin\cluster.cmd stop     begins the graceful shutdown of all three
+rem
+rem For the tasks of VS Code:
+rem bin\cluster.cmd build    only builds
+rem bin\cluster.cmd center   only runs the center that CITY_NAME and PORT name
+rem
+rem Uses JAVA_HOME and DISPATCH_JAVA_OPTS, as bin/center does.
+setlocal
+cd /d "%~dp0.."
+if "%~1"=="" goto run
+if "%~1"=="stop" goto stop
+if "%~1"=="build" goto build
+if "%~1"=="center" goto center
+echo dispatch: unknown argument %~1; bin\cluster.cmd has only stop, build and center >&2
+exit /b 1
+
+:run
+call :build
+if errorlevel 1 exit /b 1
+call :open Gotham 4900
+call :open Metropolis 4901
+call :open Capitol 4902
+exit /b 0
+
+:open
+set "CITY_NAME=%1"
+set "PORT=%2"
+echo dispatch: %CITY_NAME% is at http://localhost:%PORT%
+rem After a failure, the window stays open to show the log
+start "%CITY_NAME%" cmd /d /c "call bin\cluster.cmd center || pause"
+exit /b 0
+
+:stop
+for %%p in (4900 4901 4902) do curl -s -X POST http://localhost:%%p/actuator/shutdown
+exit /b 0
+
+:build
+call .\mvnw.cmd -ntp -pl src/center -am -Dmaven.test.skip=true -Dthird-party.skip package
+exit /b %ERRORLEVEL%
+
+:center
+if not defined CITY_NAME goto unnamed
+if not defined PORT goto unnamed
+rem Each center runs a copy of the jars, because Windows cannot replace a file that is open
+set "folder=target\center-%PORT%"
+rem So this fails if the center runs, also while it is still starting
+del "%folder%\dispatch.jar" >nul 2>nul
+if exist "%folder%\dispatch.jar" goto up
+rem Finds a center that was started in another way, for example by a debugger
+curl -fs --max-time 5 http://127.0.0.1:%PORT%/livez >nul 2>nul
+if not errorlevel 1 goto up
+
+set "java=java"
+if defined JAVA_HOME set "java=%JAVA_HOME%\bin\java"
+if not defined DISPATCH_JAVA_OPTS set "DISPATCH_JAVA_OPTS=-Xmx1g -XX:+UseSerialGC"
+"%java%" -Djarmode=tools -jar target\dispatch.jar extract --force --destination "%folder%"
+if errorlevel 1 exit /b 1
+"%java%" -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow -XX:+ExitOnOutOfMemoryError -Dspring.aot.enabled=true %DISPATCH_JAVA_OPTS% -jar target/center-%PORT%/dispatch.jar
+exit /b %ERRORLEVEL%
+
+:up
+echo dispatch: %CITY_NAME% is already up at http://localhost:%PORT%
+exit /b 0
+
+:unnamed
+echo dispatch: set CITY_NAME and PORT, or run bin\cluster.cmd without an argument >&2
+exit /b 1
