@@ -13,6 +13,11 @@ import dev.dispatch.worker.WorkerInstances;
 import dev.dispatch.worker.WorkerWatch;
 import dev.dispatch.worker.Workers;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,21 +33,26 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
 /**
- * Measures {@code stream()} and {@code watch} on three processes without a store. This process makes the calls, and owns a third of the workers.
+ * Measures {@code stream()} and {@code watch} on three processes without a store. This process makes the calls, and
+ * owns a third of the workers. Delays count only for the workers of the other two.
  */
 public final class MeasureWatch {
     private static final int PHASE_MILLIS = 10_000;
     private static final int BATCH = 100;
     private static final Queue<Long> lateness = new ConcurrentLinkedQueue<>();
 
-    private final Queue<Long> delays = new ConcurrentLinkedQueue<>();
+    private final Queue<Long> updateDelays = new ConcurrentLinkedQueue<>();
+    private final Queue<Long> turnDelays = new ConcurrentLinkedQueue<>();
     private final List<ProcessHandle> processes;
     private final Workers<Lot> lots;
     private final RosterClient rosters;
     private final String ownName;
 
-    /** Each turn sets {@code changedAt}. */
-    record Lot(long changedAt, int periodSeconds, String text) {}
+    record Lot(long changedAt, boolean isUpdated, int periodSeconds, String text) {
+        Lot changed(boolean byUpdate) {
+            return new Lot(System.currentTimeMillis(), byUpdate, periodSeconds, text);
+        }
+    }
 
     @Import(EngineInternals.EngineOnly.class)
     static class Application {
@@ -51,9 +61,8 @@ public final class MeasureWatch {
             return new Worker<>() {
                 @Override
                 public Lot turn(Lot lot, Turn turn) {
-                    long now = System.currentTimeMillis();
-                    lateness.add(now - turn.dueAt().toEpochMilli());
-                    return new Lot(now, lot.periodSeconds(), lot.text());
+                    lateness.add(System.currentTimeMillis() - turn.dueAt().toEpochMilli());
+                    return lot.changed(false);
                 }
 
                 @Override
@@ -78,6 +87,7 @@ public final class MeasureWatch {
 
     private static ConfigurableApplicationContext start(int port) {
         return MeasuredInstance.builder(Application.class, port)
+                .properties("logging.level.root=error")
                 .registerShutdownHook(false)
                 .run();
     }
@@ -114,7 +124,7 @@ public final class MeasureWatch {
     }
 
     private void stream() {
-        enlist(12, new Lot(0, 4, ""));
+        enlist(12, new Lot(0, false, 4, ""));
         LongSupplier oneByOne = () -> rosters.keys().stream()
                 .flatMap(rosters::pages)
                 .mapToLong(List::size)
@@ -139,53 +149,83 @@ public final class MeasureWatch {
     }
 
     /** Measures first with watches and then without, so that the warm-up does not favor the watches. */
-    private void watch(int count, int bytes, int periodSeconds, int warmUpMillis) {
+    private void watch(int count, int bytes, int periodSeconds, int warmUpMillis) throws IOException {
         System.out.printf("%,d workers with %,d bytes, and a turn every %d s%n", count, bytes, periodSeconds);
-        List<String> names = enlist(count, new Lot(0, periodSeconds, "x".repeat(bytes)));
+        List<String> names = enlist(count, new Lot(0, false, periodSeconds, "x".repeat(bytes)));
         List<WorkerWatch> watches = names.stream()
                 .map(name -> lots.watch(name, found -> found.ifPresent(this::onChange)))
                 .toList();
-        MeasurePool.pause(warmUpMillis);
-        phase("watched");
+        update(names, warmUpMillis);
+        phase("watched", names);
         watches.forEach(WorkerWatch::close);
-        phase("not watched");
+        phase("not watched", names);
         rosters.terminate(UUID.randomUUID(), WorkerSelection.matching(""), System.currentTimeMillis());
     }
 
     private void onChange(Status<Lot> lot) {
         if (lot.state().changedAt() > 0 && !lot.instance().equals(ownName)) {
+            Queue<Long> delays = lot.state().isUpdated() ? updateDelays : turnDelays;
             delays.add(System.currentTimeMillis() - lot.state().changedAt());
         }
     }
 
-    private void phase(String title) {
-        lateness.clear();
-        delays.clear();
-        long[] before = processorMillis();
-        MeasurePool.pause(PHASE_MILLIS);
-        long[] after = processorMillis();
-        List<String> cores = IntStream.range(0, after.length)
-                .mapToObj(index -> "%.3f".formatted((double) (after[index] - before[index]) / PHASE_MILLIS))
-                .toList();
-        System.out.printf(
-                "  %s: cores %s, the watcher first; its turns are %d ms late at p99",
-                title, cores, percentile(lateness, 99));
-        if (!delays.isEmpty()) {
-            System.out.printf(
-                    "; %,d changes of the others arrive after %d ms at p50, %d ms at p99",
-                    delays.size(), percentile(delays, 50), percentile(delays, 99));
+    /** Updates one worker after the other, at a pace that fits no period of the poll. */
+    private void update(List<String> names, int millis) {
+        long end = System.currentTimeMillis() + millis;
+        for (int index = 0; System.currentTimeMillis() < end; index++) {
+            lots.update(names.get(index), lot -> lot.changed(true));
+            MeasurePool.pause(71);
         }
-        System.gc();
-        System.out.printf(
-                "; its heap holds %d MB%n",
-                (Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory()) >> 20);
     }
 
-    private long[] processorMillis() {
-        return processes.stream()
-                .mapToLong(process ->
-                        process.info().totalCpuDuration().orElseThrow().toMillis())
-                .toArray();
+    private void phase(String title, List<String> names) throws IOException {
+        List.of(lateness, updateDelays, turnDelays).forEach(Queue::clear);
+        long[] before = processorNanos();
+        update(names, PHASE_MILLIS);
+        long[] after = processorNanos();
+        List<String> cores = IntStream.range(0, after.length)
+                .mapToObj(index -> "%.3f".formatted((after[index] - before[index]) / 1e6 / PHASE_MILLIS))
+                .toList();
+        System.out.printf("  %s: cores without the JIT compiler %s, the watcher first%n", title, cores);
+        print("lateness of the watcher's turns", lateness);
+        print("from an update to the listener", updateDelays);
+        print("from the start of a turn to the listener", turnDelays);
+        System.gc();
+        long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        System.out.printf("    the watcher's heap holds %d MB%n", heap >> 20);
+    }
+
+    private static void print(String title, Queue<Long> millis) {
+        if (!millis.isEmpty()) {
+            System.out.printf("    %s: p50 %d ms, p99 %d ms%n", title, percentile(millis, 50), percentile(millis, 99));
+        }
+    }
+
+    /** Leaves out the JIT compiler, which goes on for minutes on a small machine. Needs Linux. */
+    private long[] processorNanos() throws IOException {
+        long[] nanos = new long[processes.size()];
+        for (int index = 0; index < nanos.length; index++) {
+            ProcessHandle process = processes.get(index);
+            nanos[index] = process.info().totalCpuDuration().orElseThrow().toNanos() - compilerNanos(process);
+        }
+        return nanos;
+    }
+
+    private static long compilerNanos(ProcessHandle process) throws IOException {
+        long nanos = 0;
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + process.pid() + "/task"))) {
+            for (Path thread : threads) {
+                try {
+                    if (Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
+                        nanos += Long.parseLong(
+                                Files.readString(thread.resolve("schedstat")).split(" ", 2)[0]);
+                    }
+                } catch (NoSuchFileException e) {
+                    // The thread has ended
+                }
+            }
+        }
+        return nanos;
     }
 
     private static long percentile(Collection<Long> values, int percent) {
