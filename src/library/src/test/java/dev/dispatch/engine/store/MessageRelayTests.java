@@ -99,6 +99,7 @@ class MessageRelayTests {
         enlistAndSend(site, "too late", at, 5_000, 5_001);
         enlistAndSend(site, "not due", at, 10_001, 4_000);
         enlistAndSend(site, "first turn", at, 1_000, 999);
+        enlistAndSend(site, "first turn, rounded up", at, 1_001, 1_000);
         enlistAndSend(site, "every", Every.of(Duration.ofSeconds(5)), 5_000, 4_000);
         enlistAndSend(site, "cron", Cron.of("*/5 * * * * *", ZoneOffset.UTC), 5_000, 4_000);
         return site;
@@ -125,7 +126,7 @@ class MessageRelayTests {
         site.step();
 
         assertThat(site.roster.living())
-                .hasSize(7)
+                .hasSize(8)
                 .filteredOn(worker -> site.roster
                                 .mailOperations()
                                 .mailbox(worker.name())

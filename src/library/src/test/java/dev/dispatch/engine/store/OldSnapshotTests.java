@@ -61,6 +61,7 @@ class OldSnapshotTests {
         new JdbcTemplate(report).execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
         enlist(SITES, "CASE WHEN n % 2 = 0 THEN 'Ada' ELSE 'Bob' END", DEAD_ROWS);
         sql.execute("DELETE FROM dispatch_outbox");
+        flushStatistics();
     }
 
     @AfterEach
@@ -163,14 +164,14 @@ class OldSnapshotTests {
     }
 
     @Test
-    void rowThatCommitsLateArrivesWithoutAWakeUpCall() {
+    void nextPassFindsARowWhoseTransactionWasOpenDuringTheScans() {
         RelayedRoster site = slowSite(10);
         new JdbcTemplate(application).execute("BEGIN");
         new OutboxInserter(table.database(), application).add(TestMail.send(SITES, TestMail.message("Ada", 1)));
         run(site, 5_000);
 
         new JdbcTemplate(application).execute("COMMIT");
-        run(site, 5_000);
+        site.step();
 
         assertThat(site.take("Ada")).containsExactly(1);
     }
@@ -232,6 +233,18 @@ class OldSnapshotTests {
     }
 
     @Test
+    void openImportCausesNoWarning(CapturedOutput output) {
+        sql.execute("TRUNCATE dispatch_outbox");
+        flushStatistics();
+        new JdbcTemplate(application).execute("BEGIN");
+        enlist(new JdbcTemplate(application), SITES, "'Site ' || n", DEAD_ROWS);
+
+        run(slowSite(10), 5_000);
+
+        assertThat(output.getAll()).doesNotContain(WARNING);
+    }
+
+    @Test
     void slowReadsOfALongBacklogCauseNoWarning(CapturedOutput output) {
         sql.execute("TRUNCATE dispatch_outbox");
         enlist(new RosterId("sites", 6), "'Elsewhere'", DEAD_ROWS);
@@ -265,9 +278,13 @@ class OldSnapshotTests {
         }
     }
 
-    /** {@code name} is an expression of the number {@code n}. */
     private void enlist(RosterId roster, String name, int rows) {
-        sql.update("""
+        enlist(sql, roster, name, rows);
+    }
+
+    /** {@code name} is an expression of the number {@code n}. */
+    private static void enlist(JdbcTemplate session, RosterId roster, String name, int rows) {
+        session.update("""
                 INSERT INTO dispatch_outbox (kind, roster, name, operation, created_at, state, next_turn_at, schedule) \
                 SELECT ?, ?, %s, 'ENLIST', 1, '{}', 0, 0 FROM generate_series(1, ?) n""".formatted(name), roster.kind(), roster.key(), rows);
     }
@@ -277,8 +294,12 @@ class OldSnapshotTests {
         return statistic("sum(idx_tup_read) FROM pg_stat_user_indexes");
     }
 
-    private long statistic(String sumFromView) {
+    private void flushStatistics() {
         sql.execute("SELECT pg_stat_force_next_flush()");
+    }
+
+    private long statistic(String sumFromView) {
+        flushStatistics();
         return Objects.requireNonNull(
                 sql.queryForObject("SELECT " + sumFromView + " WHERE relname = 'dispatch_outbox'", Long.class));
     }

@@ -49,12 +49,16 @@ final class BoundedIndex extends OutboxIndex {
     List<Entry> entries(Position from, Set<String> kinds, int limit) {
         if (workers.isEmpty()) {
             workers.addAll(live.firstIds().keySet());
-            // Without an id, this query would visit all dead rows. The next scan finds the new workers too
-            if (live.drawnId() > 0) {
-                workers.addAll(jdbc.query(SELECT_NEW_WORKERS, (row, index) -> Position.of(row), live.drawnId()));
-            }
+            workers.addAll(jdbc.query(SELECT_NEW_WORKERS, (row, index) -> Position.of(row), live.newRowsAfter()));
         }
-        return select(workers.tailSet(from).stream().filter(worker -> kinds.contains(worker.kind())), limit);
+        // The next workers usually fill the window. Sending all workers each time would make a pass quadratic
+        List<Entry> entries = select(workers(from, kinds).limit(limit), limit);
+        boolean mayHaveMore = workers(from, kinds).skip(limit).findAny().isPresent();
+        return entries.size() < limit && mayHaveMore ? select(workers(from, kinds), limit) : entries;
+    }
+
+    private Stream<Position> workers(Position from, Set<String> kinds) {
+        return workers.tailSet(from).stream().filter(worker -> kinds.contains(worker.kind()));
     }
 
     @Override

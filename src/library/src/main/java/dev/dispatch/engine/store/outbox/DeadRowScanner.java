@@ -51,6 +51,9 @@ public final class DeadRowScanner {
     private static final String COUNT_VISITS =
             "SELECT sum(pg_stat_get_xact_tuples_returned(indexrelid)) FROM pg_index WHERE indrelid = ?::regclass";
 
+    /** An estimate. It leaves out the rows of an open import, which a scan cannot tell from dead ones. */
+    private static final String COUNT_DELETED = "SELECT pg_stat_get_dead_tuples(?::regclass)";
+
     private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
 
     private record Worker(Position position, long firstId, long lastId, long rows) {}
@@ -139,8 +142,8 @@ public final class DeadRowScanner {
                 SELECT_WORKERS,
                 (row, index) -> new Worker(Position.of(row), row.getLong(3), row.getLong(4), row.getLong(5)));
         long visits = number(jdbc, COUNT_VISITS, table) - visitsBefore;
-        return new Scan(
-                workers, visits - workers.stream().mapToLong(Worker::rows).sum());
+        long invisible = visits - workers.stream().mapToLong(Worker::rows).sum();
+        return new Scan(workers, Math.min(invisible, number(jdbc, COUNT_DELETED, table)));
     }
 
     /** 0 for null. */

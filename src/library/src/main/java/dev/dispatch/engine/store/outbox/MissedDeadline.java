@@ -26,7 +26,8 @@ public final class MissedDeadline {
             return false;
         }
         WorkerEntry entry = WorkerEntry.of(worker);
-        return entry.version() < worker.nextTurnAt()
+        // A deadline is rounded up, so a worker that begins at once can be due a millisecond after its version
+        return entry.version() < worker.nextTurnAt() - 1
                 && (entry.attempt() == null || entry.isReceiving())
                 && !entry.isFailing()
                 && !Timing.mayBePeriodic(entry.schedule());

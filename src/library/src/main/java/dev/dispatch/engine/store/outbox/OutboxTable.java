@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.RowMapper;
@@ -30,8 +31,9 @@ public final class OutboxTable {
     /** Marks the rows of overdue workers, so that a backlog of other messages needs no memory. */
     private static final String SELECT_HOLDS = """
             SELECT o.id, o.kind, o.roster, o.name, o.operation, o.created_at, \
+            CASE WHEN o.operation = 'SEND' AND o.roster IN (%s) THEN \
             (SELECT CASE WHEN w.next_turn_at BETWEEN o.created_at AND ? THEN 1 END FROM dispatch_workers w \
-            WHERE w.kind = o.kind AND w.roster = o.roster AND w.name = o.name) AS is_overdue \
+            WHERE w.kind = o.kind AND w.roster = o.roster AND w.name = o.name) END AS is_overdue \
             FROM dispatch_outbox o WHERE o.id > ? ORDER BY o.id""";
 
     private final Database database;
@@ -48,7 +50,9 @@ public final class OutboxTable {
 
     /** The workers of these rosters that committed rows may hold. */
     public OutboxHolds holds(Set<RosterId> rosters, long now) {
-        String select = SELECT_HOLDS + database.dialect().limit(NAMES_PER_QUERY);
+        StringJoiner keys = new StringJoiner(", ").setEmptyValue("NULL");
+        rosters.stream().map(RosterId::key).distinct().forEach(key -> keys.add(key.toString()));
+        String select = SELECT_HOLDS.formatted(keys) + database.dialect().limit(NAMES_PER_QUERY);
         OutboxHolds holds = new OutboxHolds();
         RowMapper<Long> collector = (row, index) -> {
             RosterId roster = new RosterId(row.getString("kind"), row.getInt("roster"));
