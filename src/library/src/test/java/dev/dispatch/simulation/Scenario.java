@@ -1,6 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.turn.WorkerSettings;
+import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.simulation.SimulatedReceivers.Target;
 import dev.dispatch.simulation.SimulatedWorkers.Role;

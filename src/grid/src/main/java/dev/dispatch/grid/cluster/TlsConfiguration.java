@@ -1,7 +1,7 @@
 package dev.dispatch.grid.cluster;
 
 import dev.dispatch.grid.member.InstanceDirectory;
-import dev.dispatch.grid.member.MemberTls;
+import dev.dispatch.grid.member.tls.MemberTls;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import dev.dispatch.grid.settings.ListenAddress;

@@ -14,6 +14,7 @@ import com.hazelcast.internal.nio.Packet;
 import com.hazelcast.internal.nio.PacketIOHelper;
 import com.hazelcast.internal.nio.Protocols;
 import com.hazelcast.internal.serialization.impl.HeapData;
+import dev.dispatch.grid.member.tls.MemberTls;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.Terms;
 import java.io.DataInputStream;

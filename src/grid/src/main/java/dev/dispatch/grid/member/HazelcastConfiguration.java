@@ -6,6 +6,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.core.LifecycleListener;
 import com.hazelcast.instance.impl.HazelcastInstanceFactory;
+import dev.dispatch.grid.member.tls.MemberTls;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.ListenAddress;
 import dev.dispatch.grid.settings.StartRefusedException;

@@ -14,6 +14,8 @@ import com.hazelcast.internal.server.Server;
 import com.hazelcast.internal.server.ServerContext;
 import com.hazelcast.internal.server.tcp.LocalAddressRegistry;
 import com.hazelcast.internal.server.tcp.ServerSocketRegistry;
+import dev.dispatch.grid.member.tls.MemberTls;
+import dev.dispatch.grid.member.tls.TlsChannel;
 import dev.dispatch.grid.settings.StartRefusedException;
 import java.util.List;
 import java.util.Objects;
@@ -65,7 +67,8 @@ final class MemberNodeContext extends DefaultNodeContext {
             public Function<EndpointQualifier, ChannelInitializer> createChannelInitializerFn(ServerContext server) {
                 ChannelInitializer plain =
                         super.createChannelInitializerFn(server).apply(EndpointQualifier.MEMBER);
-                ChannelInitializer initializer = tls == null ? plain : TlsChannel.around(plain, tls, node);
+                byte[] answer = HandshakeProbe.answerWithoutTls(node.getConfig().getClusterName());
+                ChannelInitializer initializer = tls == null ? plain : TlsChannel.around(plain, tls, node, answer);
                 return endpoint -> initializer;
             }
 

@@ -7,7 +7,7 @@
  *   <li>Failure detection: {@link LostConnectionListener} for killed members; {@link FastFailover} for
  * silent ones.
  *   <li>Data: {@link MemberPromotion} lets the member hold data, and {@link MemberReset} drops the data after an eviction.
- *   <li>Encryption: {@link MemberTls} has the keys, and {@link TlsChannel} encrypts a connection.
+ *   <li>Encryption: the package {@code tls}. {@link HandshakeProbe} finds out why two members reject each other.
  *   <li>Other instances: {@link PeerQuery} asks them, and {@link PeerMessage} tells them.
  *   <li>Serialization: {@link CompactType} and {@link RecordCodec}.
  * </ul>

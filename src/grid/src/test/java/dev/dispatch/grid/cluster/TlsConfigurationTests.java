@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.dispatch.grid.member.InstanceDirectory;
-import dev.dispatch.grid.member.MemberTls;
+import dev.dispatch.grid.member.tls.MemberTls;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.testing.FakeDirectory;

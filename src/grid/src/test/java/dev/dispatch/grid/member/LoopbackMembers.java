@@ -6,6 +6,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
+import dev.dispatch.grid.member.tls.MemberTls;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.testing.FreePorts;
 import java.time.Duration;

@@ -9,6 +9,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.MigrationListener;
 import com.hazelcast.test.Accessors;
+import dev.dispatch.grid.member.tls.MemberTls;
 import dev.dispatch.testing.FakeDirectory;
 import dev.dispatch.testing.Slow;
 import java.net.InetAddress;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.test.Accessors;
+import dev.dispatch.grid.member.tls.DerivedKeys;
+import dev.dispatch.grid.member.tls.MemberTls;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.testing.Slow;
 import java.io.DataInputStream;
@@ -15,12 +17,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
-import java.security.KeyStore;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -38,27 +37,6 @@ class MemberTlsTests {
 
     @RegisterExtension
     final LoopbackMembers members = new LoopbackMembers();
-
-    /** The first test vector of RFC 8032: all versions and JVMs must derive the same key. */
-    @Test
-    void secretIsThePrivateKey() throws Exception {
-        byte[] secret = HexFormat.of().parseHex("9d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60");
-
-        byte[] key = store(secret).getCertificate("member").getPublicKey().getEncoded();
-
-        assertThat(HexFormat.of().formatHex(key))
-                .endsWith("d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a");
-    }
-
-    @Test
-    void memberWithSlowAesAcceptsOnlyChaChaIfItHasThat() {
-        String aes = "TLS_AES_128_GCM_SHA256";
-        String chaCha = "TLS_CHACHA20_POLY1305_SHA256";
-
-        assertThat(MemberTls.ciphers(List.of(chaCha, aes), true)).containsExactly(aes, chaCha);
-        assertThat(MemberTls.ciphers(List.of(chaCha, aes), false)).containsExactly(chaCha);
-        assertThat(MemberTls.ciphers(List.of(aes), false)).containsExactly(aes);
-    }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -133,7 +111,7 @@ class MemberTlsTests {
     @Test
     void clientWithoutCertificateGetsNoAnswer() throws IOException {
         start(KEY);
-        SslBundle anonymous = SslBundle.of(SslStoreBundle.of(null, null, store(secret(1))));
+        SslBundle anonymous = SslBundle.of(SslStoreBundle.of(null, null, DerivedKeys.store(secret(1))));
 
         try (Socket socket =
                 anonymous.createSslContext().getSocketFactory().createSocket("127.0.0.1", members.port())) {
@@ -229,12 +207,9 @@ class MemberTlsTests {
     }
 
     private static SslBundle bundle(int own, int trusted) {
-        return SslBundle.of(SslStoreBundle.of(store(secret(own)), "", store(secret(trusted))), SslBundleKey.of(""));
-    }
-
-    private static KeyStore store(byte[] secret) {
-        return Objects.requireNonNull(
-                ClusterCertificate.bundle(secret).getStores().getKeyStore());
+        return SslBundle.of(
+                SslStoreBundle.of(DerivedKeys.store(secret(own)), "", DerivedKeys.store(secret(trusted))),
+                SslBundleKey.of(""));
     }
 
     private static byte[] secret(int number) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.grid.member.tls.DerivedKeys;
+import dev.dispatch.grid.member.tls.MemberTls;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.testing.Slow;
 import java.nio.charset.StandardCharsets;
@@ -61,8 +63,7 @@ class SecurityProviderTests {
         start(MemberTls.ofSecret(SECRET, "secret"));
         KeyStore empty = KeyStore.getInstance("JKS");
         empty.load(null, null);
-        SslBundle sameKey = SslBundle.of(
-                SslStoreBundle.of(ClusterCertificate.bundle(SECRET).getStores().getKeyStore(), "", empty));
+        SslBundle sameKey = SslBundle.of(SslStoreBundle.of(DerivedKeys.store(SECRET), "", empty));
 
         assertThatExceptionOfType(StartRefusedException.class)
                 .isThrownBy(

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.boot;
 
-import static dev.dispatch.engine.turn.LibrarySetting.bind;
+import static dev.dispatch.engine.settings.LibrarySetting.bind;
 
+import dev.dispatch.engine.settings.LibrarySetting;
+import dev.dispatch.engine.settings.TestEnvironment;
 import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.membership.Overview;
-import dev.dispatch.engine.turn.LibrarySetting;
-import dev.dispatch.engine.turn.TestEnvironment;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.cluster.MicrometerMeters;
 import dev.dispatch.grid.cluster.TaskFailures;

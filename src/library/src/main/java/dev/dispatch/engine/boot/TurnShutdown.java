@@ -1,7 +1,7 @@
 package dev.dispatch.engine.boot;
 
 import com.hazelcast.core.LifecycleService;
-import dev.dispatch.engine.turn.LibrarySetting;
+import dev.dispatch.engine.settings.LibrarySetting;
 import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Handover;

@@ -1,18 +1,18 @@
 package dev.dispatch.engine.boot;
 
-import static dev.dispatch.engine.turn.LibrarySetting.WEB_AUTHORITY;
-import static dev.dispatch.engine.turn.LibrarySetting.WEB_ENABLED;
-import static dev.dispatch.engine.turn.LibrarySetting.WEB_LOCAL;
-import static dev.dispatch.engine.turn.LibrarySetting.WEB_PATH;
-import static dev.dispatch.engine.turn.LibrarySetting.WEB_READ_ONLY_ROLE;
-import static dev.dispatch.engine.turn.LibrarySetting.WEB_ROLE;
-import static dev.dispatch.engine.turn.LibrarySetting.WEB_TRACE_URL;
+import static dev.dispatch.engine.settings.LibrarySetting.WEB_AUTHORITY;
+import static dev.dispatch.engine.settings.LibrarySetting.WEB_ENABLED;
+import static dev.dispatch.engine.settings.LibrarySetting.WEB_LOCAL;
+import static dev.dispatch.engine.settings.LibrarySetting.WEB_PATH;
+import static dev.dispatch.engine.settings.LibrarySetting.WEB_READ_ONLY_ROLE;
+import static dev.dispatch.engine.settings.LibrarySetting.WEB_ROLE;
+import static dev.dispatch.engine.settings.LibrarySetting.WEB_TRACE_URL;
 
 import dev.dispatch.engine.console.Authorities;
 import dev.dispatch.engine.console.ConsoleAccess;
 import dev.dispatch.engine.console.ConsoleRoutes;
 import dev.dispatch.engine.console.KindLookup;
-import dev.dispatch.engine.turn.LibrarySetting;
+import dev.dispatch.engine.settings.LibrarySetting;
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import dev.dispatch.worker.Workers;
 import org.jspecify.annotations.Nullable;

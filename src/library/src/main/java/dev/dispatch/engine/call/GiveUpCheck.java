@@ -1,6 +1,6 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.turn.LibrarySetting;
+import dev.dispatch.engine.settings.LibrarySetting;
 import dev.dispatch.grid.settings.SettingNames;
 import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Workers;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.turn.TestEnvironment;
-import dev.dispatch.engine.turn.WorkerSettings;
+import dev.dispatch.engine.settings.TestEnvironment;
+import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Pipelined;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.call;
 
-import static dev.dispatch.engine.turn.LibrarySetting.RECURRING_KIND;
+import static dev.dispatch.engine.settings.LibrarySetting.RECURRING_KIND;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;

@@ -6,7 +6,7 @@ import dev.dispatch.engine.model.history.Activity;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.mailbox.MailCount;
-import dev.dispatch.engine.turn.WorkerSettings;
+import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.grid.registry.RosterClient;
 import java.time.Instant;
 import java.util.Collection;

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Objects;
 import java.util.SplittableRandom;

@@ -3,7 +3,6 @@
  *
  * <ul>
  *   <li>{@link TurnLoopLifecycle} starts and stops the loop of a {@link WorkerKind}.
- *   <li>{@link WorkerSettings} has the settings of a kind, and {@link LibrarySetting} those of the whole library.
  *   <li>{@link RosterLink} tracks the exchanges with one roster, and {@link ExchangeRounds} batches them.
  *   <li>{@link TurnExecutor} runs turns within the limits of threads, connection pools and rate.
  *   <li>{@link ScheduledTask} and {@link MessageTask} have the rules that differ between a scheduled turn and a message.

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.boot;
 
-import dev.dispatch.engine.turn.WorkerSettings;
+import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.worker.Worker;
 import java.util.Map;

@@ -3,8 +3,8 @@ package dev.dispatch.engine.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.turn.RetryBackoff;
-import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.worker.Worker;
 import java.time.Duration;
 import java.util.List;

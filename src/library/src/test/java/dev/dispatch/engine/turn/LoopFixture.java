@@ -19,6 +19,7 @@ import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RosterNews;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.pool.PoolGate;

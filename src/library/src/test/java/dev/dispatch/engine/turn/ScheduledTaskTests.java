@@ -3,6 +3,7 @@ package dev.dispatch.engine.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.simulation.VirtualTime;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.Schedule;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn.recurring;
 
-import dev.dispatch.engine.turn.TestEnvironment;
-import dev.dispatch.engine.turn.WorkerSettings;
+import dev.dispatch.engine.settings.TestEnvironment;
+import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.grid.settings.SettingNames;
 import java.util.List;
 import java.util.Map;

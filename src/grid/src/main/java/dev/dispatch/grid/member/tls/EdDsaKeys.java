@@ -1,4 +1,4 @@
-package dev.dispatch.grid.member;
+package dev.dispatch.grid.member.tls;
 
 import java.net.Socket;
 import java.security.GeneralSecurityException;

@@ -1,4 +1,4 @@
-package dev.dispatch.grid.member;
+package dev.dispatch.grid.member.tls;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 

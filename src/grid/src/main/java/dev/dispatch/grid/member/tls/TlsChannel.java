@@ -1,4 +1,4 @@
-package dev.dispatch.grid.member;
+package dev.dispatch.grid.member.tls;
 
 import static com.hazelcast.internal.networking.HandlerStatus.BLOCKED;
 import static com.hazelcast.internal.networking.HandlerStatus.CLEAN;
@@ -31,7 +31,7 @@ import javax.net.ssl.SSLException;
  *
  * <p>Hazelcast's own TLS is not open source, so this class uses the JDK's {@code SSLEngine}.
  */
-final class TlsChannel {
+public final class TlsChannel {
     private static final int HANDSHAKE_SECONDS = 10;
 
     /** A connection is closed if more handshakes wait. */
@@ -55,12 +55,15 @@ final class TlsChannel {
         this.answerWithoutTls = ByteBuffer.wrap(answerWithoutTls);
     }
 
-    /** Wraps the handlers of {@code plain} in TLS. */
-    static ChannelInitializer around(ChannelInitializer plain, MemberTls tls, Node node) {
+    /**
+     * Wraps the handlers of {@code plain} in TLS.
+     *
+     * @param answer what a peer gets that greets without TLS
+     */
+    public static ChannelInitializer around(ChannelInitializer plain, MemberTls tls, Node node, byte[] answer) {
         ExecutionService execution = node.getNodeEngine().getExecutionService();
         // On the I/O threads, the handshakes of strangers would delay the heartbeats of members
         Executor handshakes = execution.register("tls-handshakes", 1, WAITING_HANDSHAKES, ExecutorType.CACHED);
-        byte[] answer = HandshakeProbe.answerWithoutTls(node.getConfig().getClusterName());
         return channel -> {
             TlsChannel secure = new TlsChannel(channel, tls.engine(channel.isClientMode()), handshakes, answer);
             secure.engine.beginHandshake();

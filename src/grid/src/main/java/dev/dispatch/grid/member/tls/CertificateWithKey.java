@@ -1,4 +1,4 @@
-package dev.dispatch.grid.member;
+package dev.dispatch.grid.member.tls;
 
 import java.math.BigInteger;
 import java.security.InvalidKeyException;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.settings;
 
 import dev.dispatch.grid.settings.SettingNames;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package dev.dispatch.grid.member;
+package dev.dispatch.grid.member.tls;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.dispatch.grid.settings.InvalidSettingsException;
@@ -56,7 +56,7 @@ public final class MemberTls {
     }
 
     /** What all members must do to accept each other, such as "have the same dispatch.password". */
-    String requirement() {
+    public String requirement() {
         return requirement;
     }
 
@@ -68,7 +68,7 @@ public final class MemberTls {
     }
 
     /** The client's side of TLS on a connected socket. */
-    SSLSocket secure(Socket socket) throws IOException {
+    public SSLSocket secure(Socket socket) throws IOException {
         SSLSocket secure = (SSLSocket) context.getSocketFactory().createSocket(socket, null, socket.getPort(), true);
         secure.setSSLParameters(parameters());
         return secure;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.settings;
 
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import dev.dispatch.grid.settings.SettingNames;
@@ -93,7 +93,7 @@ public record WorkerSettings(
                 keepKeys);
     }
 
-    static Duration capped(Duration duration) {
+    public static Duration capped(Duration duration) {
         return duration.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : duration;
     }
 

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.settings;
 
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import java.util.List;
