@@ -1,13 +1,10 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.model.value.Exchange;
-import dev.dispatch.engine.model.value.TurnResult;
-import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.registry.RosterQuery.SweepReport;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.Roster;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
@@ -30,7 +27,7 @@ final class RosterLink {
     /** The pipelines of the exchanges up to this first token must not go on. The partition thread sets it. */
     volatile long pipelinesEndedUpTo = Long.MIN_VALUE;
 
-    private final List<TurnResult> undelivered = new ArrayList<>();
+    private final ResultBuffer results = new ResultBuffer();
     private long deliverAt = Roster.NEVER;
     private boolean isOwn = true;
 
@@ -111,7 +108,7 @@ final class RosterLink {
 
     /** Whether no attempt is open, and the roster knows how each one has ended. */
     boolean isIdle() {
-        return !needsSync && inFlight == null && attempts.isEmpty() && undelivered.isEmpty();
+        return !needsSync && inFlight == null && attempts.isEmpty() && !results.hasUnsent();
     }
 
     /** The open attempts, plus those that the exchange in flight may bring. */
@@ -164,7 +161,7 @@ final class RosterLink {
             attempts.remove(turn);
         }
         deliverAt = Math.min(deliverAt, dueAt);
-        undelivered.add(turn.result());
+        results.add(turn);
         needsSync |= turn.isUrgent();
         if (turn.hasSkippedBacklog) {
             forecast.expectCallAt(turn.control.beganAt()); // the call may be next in the mailbox, and gets this thread
@@ -189,7 +186,7 @@ final class RosterLink {
     /** Makes the buffered results due now, and gives back the turns that wait for a move. */
     void flush() {
         needsSync |= attempts.removeParked();
-        needsSync |= !undelivered.isEmpty();
+        needsSync |= results.hasUnsent();
     }
 
     void cancelQueued() {
@@ -226,12 +223,11 @@ final class RosterLink {
                 instances.host(),
                 isOwn ? request : null,
                 firstToken,
-                TurnResults.of(undelivered),
+                results.send(here.since().toEpochMilli()),
                 runningTokens(),
                 epoch,
                 isStopping,
                 instances.clusterTime());
-        undelivered.clear();
         deliverAt = Roster.NEVER;
         needsSync = false;
         latestToken = firstToken;
@@ -264,6 +260,7 @@ final class RosterLink {
             adaptTimeout(now);
             forecast.onAnswer(answer);
             inFlight = null;
+            results.confirm();
             needsSync |= overdue != null;
             skipsInARow = answer.nextCallAt() <= now ? skipsInARow : 0;
         }
@@ -276,11 +273,7 @@ final class RosterLink {
 
     /** Asks for a new exchange, which replaces any exchange in flight. The roster ignores a result that arrives twice. */
     void resync() {
-        if (inFlight != null) {
-            List<TurnResult> earlier = new ArrayList<>();
-            inFlight.results().forEach(earlier::add);
-            undelivered.addAll(0, earlier); // the results of a pipeline count only in their order
-        }
+        results.resend();
         inFlight = null;
         overdue = null;
         needsSync = true;
@@ -289,7 +282,7 @@ final class RosterLink {
     /** Enforces the timeouts of the exchange and of the attempts, and gives back the attempts whose threads have died. */
     void enforceTimeouts(long now) {
         needsSync |= attempts.removeAbandoned();
-        deliverAt = undelivered.isEmpty() ? deliverAt : Math.min(deliverAt, now); // the clock may have stepped back
+        deliverAt = results.hasUnsent() ? Math.min(deliverAt, now) : deliverAt; // the clock may have stepped back
         if (inFlight != null && Math.abs(now - sentAt()) > timeoutMillis) {
             Exchange fetching = requestedTurns() > 0 ? awaited() : null;
             adaptTimeout(now);

@@ -75,6 +75,7 @@ final class RunningTurn<S> implements Turn {
     private boolean wasAttempted;
     private volatile long startNanos;
     private long nanos;
+    private long messageRetryMillis = -1;
     private long lookupNanos;
     private long earlierNanos;
     private boolean isTimedOut;
@@ -231,6 +232,9 @@ final class RunningTurn<S> implements Turn {
         isTimedOut =
                 millis - poolWaitMillis() > kind.settingsOf(name()).timeout().toMillis();
         long cause = failedWith == null ? 0 : FailureGroup.cause(failedWith.fingerprint(), ending.failure(), name());
+        if (isMessage() && (ending.outcome() == Outcome.FAILED || ending.outcome() == Outcome.POSTPONED)) {
+            messageRetryMillis = Math.max(0, ending.next().at() - clock.millis());
+        }
         result = new TurnResult(
                 worker.name(),
                 attempt.token(),
@@ -382,6 +386,11 @@ final class RunningTurn<S> implements Turn {
     /** The result of the attempt, which must have ended. */
     TurnResult result() {
         return Objects.requireNonNull(result);
+    }
+
+    /** The delay until the next attempt of a message that has failed or was postponed; otherwise -1. */
+    long messageRetryMillis() {
+        return messageRetryMillis;
     }
 
     /** Why the attempt has failed; null if it has not. */

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the turn loop exchanges for messages, and what it does with the news. */
 class MessageExchangeTests {
@@ -75,6 +76,29 @@ class MessageExchangeTests {
         loop.pass(1_000);
 
         assertThat(loop.deadLetters()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, -500, -1_500, -60_000, -3_600_000})
+    void retryKeepsItsDelayIfTheClockStepsBackBeforeTheRosterKnowsIt(long step) {
+        loop.onMessage = turn -> {
+            loop.losesExchanges = true;
+            loop.onMessage = retry -> {};
+            turn.retryAfter(Duration.ofSeconds(10));
+            throw new IllegalStateException("Busy");
+        };
+        loop.send("a");
+        loop.start();
+        loop.pass(100);
+
+        loop.now += step;
+        loop.clockStep = step;
+        loop.losesExchanges = false;
+
+        loop.pass(9_800);
+        assertThat(loop.state()).isEmpty();
+        loop.pass(1_500);
+        assertThat(loop.state()).isEqualTo("a");
     }
 
     @Test

@@ -59,6 +59,12 @@ public record TurnResult(
         return new TurnResult(name, token, turnKey, state, next, failure, outcome, tookMillis, trace, cause, more);
     }
 
+    /** This result, with another time for the retry. */
+    public TurnResult retriedAt(long time) {
+        Deadline retry = new Deadline(time, next.schedule(), next.plannedAt());
+        return new TurnResult(name, token, turnKey, state, retry, failure, outcome, tookMillis, trace, cause, effects);
+    }
+
     public boolean belongsTo(WorkerEntry.@Nullable Attempt attempt) {
         // A backup that has missed a change hands out the same token for an older turn. It must not combine this
         // result with that turn, so the token alone is not enough
