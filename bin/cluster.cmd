@@ -35,7 +35,16 @@ start "%CITY_NAME%" cmd /d /c "call bin\cluster.cmd center || pause"
 exit /b 0
 
 :stop
-for %%p in (4900 4901 4902) do curl -s -X POST http://localhost:%%p/actuator/shutdown
+set "refused=0"
+for %%p in (4900 4901 4902) do call :shutdown %%p
+exit /b %refused%
+
+:shutdown
+curl -fs -X POST http://localhost:%1/actuator/shutdown >nul
+rem 22 is an error of HTTP; a center that is down already gives 7
+if not "%ERRORLEVEL%"=="22" exit /b 0
+echo dispatch: the center at port %1 refuses to stop, for example because it has a password; press Ctrl-C in its window >&2
+set "refused=1"
 exit /b 0
 
 :build

@@ -10,8 +10,10 @@ import dev.dispatch.grid.registry.Rosters;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,15 @@ public class History {
     private static final Duration FALLS_TIMEOUT = Duration.ofMillis(200);
     private static final Logger log = LoggerFactory.getLogger(History.class);
 
+    /**
+     * How many heroes have fallen since the start of the {@linkplain #latest timeline}, up to the latest report of each
+     * center.
+     *
+     * @param firstWindow the oldest window that has a sample
+     * @param latestWindow the latest window of the timeline
+     */
+    public record Falls(long count, long firstWindow, long latestWindow) {}
+
     /** One entry for each city and window. */
     private final IMap<String, Sample> samples;
 
@@ -48,9 +59,9 @@ public class History {
     private final LocalCenter center;
     private final InstantSource clock;
     private final BackgroundQuery<Timeline> query;
-    private final BackgroundQuery<Long> fallsQuery;
+    private final BackgroundQuery<Falls> fallsQuery;
     private volatile Timeline cached = new Timeline(0, new TreeMap<>(), Map.of());
-    private volatile long cachedFalls;
+    private volatile Falls cachedFalls = new Falls(0, 0, 0);
 
     /** The first report of the current window. */
     private @Nullable CenterReport first;
@@ -86,23 +97,22 @@ public class History {
                 .join();
     }
 
-    /**
-     * Returns how many heroes have fallen since the start of the {@linkplain #latest timeline}, up to the latest report of
-     * each center. Returns the last result if a center does not answer within 200 ms.
-     */
-    public long falls() {
-        return fallsQuery
-                .run(() -> cachedFalls = countFalls(), FALLS_TIMEOUT)
-                .exceptionally(failure -> cachedFalls)
-                .join();
+    /** Counts the recent falls. Completes with the last result if a center does not answer within 200 ms. */
+    public CompletableFuture<Falls> falls() {
+        return fallsQuery.run(() -> cachedFalls = countFalls(), FALLS_TIMEOUT).exceptionally(failure -> cachedFalls);
     }
 
-    private long countFalls() {
-        long beforeTimeline = latestWindow() - Sample.WINDOWS;
-        return samples.values().stream()
-                .filter(sample -> sample.window() > beforeTimeline)
-                .mapToLong(Sample::falls)
-                .sum();
+    private Falls countFalls() {
+        long window = latestWindow();
+        LongSummaryStatistics windows = new LongSummaryStatistics();
+        long count = 0;
+        for (Sample sample : samples.values()) {
+            if (sample.window() > window - Sample.WINDOWS) {
+                windows.accept(sample.window());
+                count += sample.falls();
+            }
+        }
+        return new Falls(count, windows.getMin(), window);
     }
 
     /** The latest window that all centers should have finished. */

@@ -41,7 +41,7 @@ public final class GeneratedHistory {
     public static void clear(History history, HazelcastInstance hazelcast) {
         await().until(() -> {
             hazelcast.getMap(History.MAP).clear();
-            return history.falls() == 0;
+            return history.falls().join().count() == 0;
         });
     }
 }

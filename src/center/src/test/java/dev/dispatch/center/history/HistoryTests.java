@@ -156,9 +156,9 @@ class HistoryTests extends SharedClusterTest {
         history.on(report(start + 20_000, 500, 2_000, 400, 0));
         history.on(report(start + 21_000, 497, 2_100, 403, 0));
 
-        await().untilAsserted(() -> assertThat(history.falls()).isEqualTo(410));
+        await().untilAsserted(() -> assertThat(history.falls().join().count()).isEqualTo(410));
         cluster.pass(WINDOW.multipliedBy(Sample.WINDOWS));
-        await().untilAsserted(() -> assertThat(history.falls()).isEqualTo(3));
+        await().untilAsserted(() -> assertThat(history.falls().join().count()).isEqualTo(3));
     }
 
     private History newHistory() {

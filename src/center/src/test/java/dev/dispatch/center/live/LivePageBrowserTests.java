@@ -138,6 +138,19 @@ class LivePageBrowserTests {
     }
 
     @Test
+    void onAPhoneACompactCardShowsThatBackupsAreMissing() {
+        browser.resize(390, 844);
+
+        Object shown = browser.show("/").run("""
+                const figures = document.querySelector(".centers dl");
+                figures.lastElementChild.innerHTML = '<dt>Backups</dt><dd class="missing">Syncing</dd>';
+                return figures.innerText;
+                """);
+
+        assertThat((String) shown).matches("Backups\\s+Syncing");
+    }
+
+    @Test
     void onAPhoneALostCenterHasASmallCard() {
         browser.resize(390, 844);
 

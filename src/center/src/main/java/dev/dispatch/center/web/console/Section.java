@@ -2,7 +2,7 @@ package dev.dispatch.center.web.console;
 
 import dev.dispatch.center.feed.FeedEvent;
 import dev.dispatch.center.history.HeroCount;
-import dev.dispatch.center.history.History;
+import dev.dispatch.center.history.History.Falls;
 import dev.dispatch.center.history.Timeline;
 import dev.dispatch.center.superhero.CountFormat;
 import dev.dispatch.center.web.EventTypes;
@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.springframework.web.util.UriUtils;
@@ -58,12 +59,14 @@ public record Section(
 
     /** The total is in this section, so that it is always the sum of the cards. The table is pushed at other moments. */
     private static Map<String, Object> centers(Sections from) {
+        // First, so that a frozen center delays both queries at once
+        CompletableFuture<Falls> falls = from.history().falls();
         HeroCount count = from.counter().latest();
         Gate gate = from.centers().instances().gate();
         return Map.of(
                 "centers", CenterCard.all(from, count),
                 "total", CountFormat.superheroes(count.total()),
-                "falls", falls(from.history()),
+                "falls", describe(falls.join()),
                 "undone", from.terminations().recentlyUndone(),
                 "unsaved", from.store().failure() != null,
                 "alone", Objects.requireNonNullElse(from.alone().warning(), ""),
@@ -71,14 +74,14 @@ public record Section(
     }
 
     /** The text after the total, which explains why the total drops. Covers the time of the charts; empty without falls. */
-    private static String falls(History history) {
-        long falls = history.falls();
-        return falls == 0
+    private static String describe(Falls falls) {
+        return falls.count() == 0
                 ? ""
                 : "; %s fell in the last %s"
                         .formatted(
-                                CountFormat.number(falls),
-                                TimeAxis.of(history.latest()).length());
+                                CountFormat.number(falls.count()),
+                                TimeAxis.between(falls.firstWindow(), falls.latestWindow())
+                                        .length());
     }
 
     /** The latest events of some types; of all types if the set is empty. */

@@ -13,8 +13,13 @@ record TimeAxis(long firstWindow, int windows) {
         long first = timeline.samples().values().stream()
                 .flatMap(List::stream)
                 .mapToLong(Sample::window)
-                .reduce(timeline.window() - MIN_WINDOWS + 1, Math::min);
-        return new TimeAxis(first, (int) (timeline.window() - first + 1));
+                .reduce(timeline.window(), Math::min);
+        return between(first, timeline.window());
+    }
+
+    static TimeAxis between(long firstWindow, long latestWindow) {
+        long first = Math.min(firstWindow, latestWindow - MIN_WINDOWS + 1);
+        return new TimeAxis(first, (int) (latestWindow - first + 1));
     }
 
     /** The second since the epoch at which a window ends. Its sample is drawn there. */

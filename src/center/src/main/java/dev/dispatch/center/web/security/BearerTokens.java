@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.http.HttpHeaders;
 import org.springframework.security.core.GrantedAuthority;
 import org.springframework.security.core.authority.AuthorityUtils;
 import org.springframework.security.oauth2.core.DefaultOAuth2AuthenticatedPrincipal;
 import org.springframework.security.oauth2.core.OAuth2AuthenticatedPrincipal;
+import org.springframework.security.oauth2.jwt.BadJwtException;
 import org.springframework.security.oauth2.jwt.Jwt;
 import org.springframework.security.oauth2.jwt.JwtDecoder;
 import org.springframework.security.oauth2.jwt.JwtDecoderInitializationException;
@@ -76,8 +78,11 @@ record BearerTokens(
             return new DefaultOAuth2AuthenticatedPrincipal(name + " (token)", jwt.getClaims(), roles);
         } catch (JwtValidationException e) {
             throw new BadOpaqueTokenException(explain(e, token), e);
-        } catch (JwtException | JwtDecoderInitializationException e) { // also if the provider does not answer
+        } catch (BadJwtException e) {
             throw new BadOpaqueTokenException(String.valueOf(e.getMessage()), e);
+        } catch (JwtException | JwtDecoderInitializationException e) {
+            throw new BadOpaqueTokenException(
+                    "cannot get the keys of the identity provider: " + NestedExceptionUtils.getMostSpecificCause(e), e);
         }
     }
 

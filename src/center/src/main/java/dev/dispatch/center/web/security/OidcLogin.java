@@ -70,7 +70,7 @@ class OidcLogin implements ClientRegistrationRepository {
     @SuppressWarnings("removal") // Spring Security requests the attributes of users only by a RestTemplate
     OidcLogin(OAuth2ClientProperties settings, Cookies cookies, CenterProperties properties) {
         this.settings = settings;
-        requests = new OidcRequestCookies(cookies, this);
+        requests = new OidcRequestCookies(cookies);
         prompt = new LoginPrompt(cookies);
         rolesClaim = properties.oidc().rolesClaim();
         SimpleClientHttpRequestFactory connections = new SimpleClientHttpRequestFactory();
@@ -131,7 +131,10 @@ class OidcLogin implements ClientRegistrationRepository {
 
     void configure(HttpSecurity http, LoginController logins) {
         DefaultOAuth2AuthorizationRequestResolver resolver = new DefaultOAuth2AuthorizationRequestResolver(this);
-        resolver.setAuthorizationRequestCustomizer(prompt::addTo);
+        resolver.setAuthorizationRequestCustomizer(request -> {
+            prompt.addTo(request);
+            OidcRequestCookies.shortenNonce(request);
+        });
         http.logout(logout -> logout.addLogoutHandler((request, response, user) -> prompt.require()));
         http.oauth2Login(login -> login.loginPage("/login")
                 .authorizedClientService(new NoTokens())

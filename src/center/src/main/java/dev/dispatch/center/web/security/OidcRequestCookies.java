@@ -4,26 +4,31 @@ import dev.dispatch.center.web.Cookies;
 import dev.dispatch.center.web.FormRedirect;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.springframework.security.oauth2.client.registration.ClientRegistration;
-import org.springframework.security.oauth2.client.registration.ClientRegistrationRepository;
+import org.springframework.security.jackson.SecurityJacksonModules;
 import org.springframework.security.oauth2.client.web.AuthorizationRequestRepository;
 import org.springframework.security.oauth2.core.endpoint.OAuth2AuthorizationRequest;
 import org.springframework.security.oauth2.core.endpoint.OAuth2ParameterNames;
+import org.springframework.security.oauth2.core.oidc.OidcScopes;
+import org.springframework.security.oauth2.core.oidc.endpoint.OidcParameterNames;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Keeps the request to an identity provider in a cookie until the provider sends the browser back. Each request has a cookie of its own, so
  * that several tabs can log in at once.
  */
-record OidcRequestCookies(Cookies cookies, ClientRegistrationRepository providers)
-        implements AuthorizationRequestRepository<OAuth2AuthorizationRequest> {
+record OidcRequestCookies(Cookies cookies) implements AuthorizationRequestRepository<OAuth2AuthorizationRequest> {
     /** The parameter and attribute for the page to which the login leads. */
     static final String RETURN_TO = "to";
 
@@ -33,49 +38,46 @@ record OidcRequestCookies(Cookies cookies, ClientRegistrationRepository provider
     private static final String PURPOSE = "provider-";
 
     /**
-     * The room for the cookies of earlier logins, which is enough for four. A new cookie and all others must also fit
-     * into the header {@code Cookie}, for which nginx allows 8 KB.
+     * The room for the cookies of unfinished logins, which is enough for five. They and all other cookies must fit into
+     * the header {@code Cookie}, for which nginx allows 8 KB.
      */
-    private static final int MAX_EARLIER_BYTES = 4_500;
+    private static final int MAX_BYTES = 6_300;
 
+    private static final int NONCE_LENGTH = 43;
     private static final Duration LIFETIME = Duration.ofMinutes(10);
     private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+            .addModules(SecurityJacksonModules.getModules(OidcRequestCookies.class.getClassLoader()))
             .build();
 
     /**
-     * The parts of a request that the provider's settings do not have. The whole request is over twice as large.
-     *
-     * @param attributes the id of the provider, the nonce, the verifier of PKCE, and {@link #RETURN_TO}
+     * Cuts Spring's random nonce from 768 to 258 bits, so that one more login fits into the cookies. Spring keeps the
+     * nonce as an attribute, and sends its hash to the provider.
      */
-    private record PendingLogin(String state, String redirectUri, Map<String, Object> attributes) {}
+    static void shortenNonce(OAuth2AuthorizationRequest.Builder request) {
+        request.attributes(attributes -> {
+            if (attributes.get(OidcParameterNames.NONCE) instanceof String nonce) {
+                String shorter = nonce.substring(0, NONCE_LENGTH);
+                attributes.put(OidcParameterNames.NONCE, shorter);
+                request.additionalParameters(parameters -> parameters.put(OidcParameterNames.NONCE, hash(shorter)));
+            }
+        });
+    }
+
+    private static String hash(String nonce) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(nonce.getBytes(StandardCharsets.US_ASCII));
+            return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Each JDK has SHA-256", e);
+        }
+    }
 
     @Override
     public @Nullable OAuth2AuthorizationRequest loadAuthorizationRequest(HttpServletRequest request) {
-        PendingLogin login = read(request.getParameter(OAuth2ParameterNames.STATE));
-        if (login == null) {
-            return null;
-        }
-        ClientRegistration provider = providers.findByRegistrationId(
-                String.valueOf(login.attributes().get(OAuth2ParameterNames.REGISTRATION_ID)));
-        return provider == null
-                ? null
-                : OAuth2AuthorizationRequest.authorizationCode()
-                        .authorizationUri(Objects.requireNonNull(
-                                provider.getProviderDetails().getAuthorizationUri()))
-                        .clientId(provider.getClientId())
-                        .scopes(provider.getScopes())
-                        .state(login.state())
-                        .redirectUri(login.redirectUri())
-                        .attributes(login.attributes())
-                        .build();
-    }
-
-    private @Nullable PendingLogin read(@Nullable String state) {
-        String text = cookies.readSigned(purpose(state), LIFETIME);
+        String text = cookies.readSigned(purpose(request.getParameter(OAuth2ParameterNames.STATE)), LIFETIME);
         try {
-            return text == null ? null : JSON.readValue(text, PendingLogin.class);
-        } catch (JacksonException ofOtherVersion) {
+            return text == null ? null : JSON.readValue(text, OAuth2AuthorizationRequest.class);
+        } catch (JacksonException | IllegalArgumentException ofOtherVersion) {
             return null;
         }
     }
@@ -83,23 +85,42 @@ record OidcRequestCookies(Cookies cookies, ClientRegistrationRepository provider
     @Override
     public void saveAuthorizationRequest(
             OAuth2AuthorizationRequest ofProvider, HttpServletRequest request, HttpServletResponse response) {
-        deleteOldest();
         String page = FormRedirect.local(request.getParameter(RETURN_TO));
-        Map<String, Object> attributes = new HashMap<>(ofProvider.getAttributes());
-        attributes.put(RETURN_TO, page.length() > MAX_RETURN_TO ? "/" : page);
-        PendingLogin login = new PendingLogin(
-                Objects.requireNonNull(ofProvider.getState()),
-                Objects.requireNonNull(ofProvider.getRedirectUri()),
-                attributes);
-        cookies.sendSigned(purpose(login.state()), JSON.writeValueAsString(login), LIFETIME);
+        String text = toShortJson(ofProvider, page.length() > MAX_RETURN_TO ? "/" : page);
+        deleteOldest(MAX_BYTES - cookies.sendSigned(purpose(ofProvider.getState()), text, LIFETIME));
     }
 
-    /** Deletes the cookies of the oldest unfinished logins, until the others fit into their room. */
-    private void deleteOldest() {
+    /**
+     * Writes only what the end of a login needs, because the whole request is twice as large. The format is that of
+     * Spring's mapper, so that a center of an earlier version can end the login.
+     */
+    private static String toShortJson(OAuth2AuthorizationRequest request, String page) {
+        Map<String, Object> attributes = new LinkedHashMap<>(Map.of("@class", HashMap.class.getName()));
+        attributes.putAll(request.getAttributes());
+        attributes.put(RETURN_TO, page);
+        List<String> scopes =
+                request.getScopes().stream().filter(OidcScopes.OPENID::equals).toList();
+
+        Map<String, Object> json = new LinkedHashMap<>(Map.of("@class", OAuth2AuthorizationRequest.class.getName()));
+        json.put(
+                "authorizationGrantType", Map.of("value", request.getGrantType().getValue()));
+        // The mapper demands these three, but nothing reads them
+        json.put("authorizationUri", "-");
+        json.put("authorizationRequestUri", "-");
+        json.put("clientId", "-");
+        json.put("scopes", List.of(HashSet.class.getName(), scopes));
+        json.put("state", request.getState());
+        json.put("redirectUri", request.getRedirectUri());
+        json.put("attributes", attributes);
+        return JsonMapper.shared().writeValueAsString(json);
+    }
+
+    /** Deletes the cookies of the oldest unfinished logins, until the others fit into this room. */
+    private void deleteOldest(int room) {
         Map<String, String> oldestFirst = cookies.readAll(PURPOSE);
         int bytes = oldestFirst.values().stream().mapToInt(String::length).sum();
         for (Map.Entry<String, String> cookie : oldestFirst.entrySet()) {
-            if (bytes > MAX_EARLIER_BYTES) {
+            if (bytes > room) {
                 cookies.delete(cookie.getKey());
                 bytes -= cookie.getValue().length();
             }

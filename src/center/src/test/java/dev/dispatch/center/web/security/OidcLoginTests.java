@@ -228,7 +228,7 @@ class OidcLoginTests extends LoginCenterTest {
         assertThat(finishLogin(json, cookies)).startsWith("/login?problem=NO_COOKIE");
     }
 
-    /** Earlier versions keep the whole request in the cookie. */
+    /** Earlier versions keep the whole request in the cookie. They read a cookie with the same mapper as this one. */
     @Test
     void loginThatAnEarlierVersionBeganEndsHere(@Autowired Cookies cookies) {
         OAuth2AuthorizationRequest request = OAuth2AuthorizationRequest.authorizationCode()
