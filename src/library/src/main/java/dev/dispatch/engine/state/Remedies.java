@@ -6,6 +6,7 @@ import java.lang.reflect.Modifier;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
@@ -100,10 +101,15 @@ final class Remedies {
     }
 
     /** For a class that Jackson can create, but not from the JSON that it has written. */
-    String forMismatch(Class<?> type) {
-        return lacksKotlinModule(type)
-                ? KOTLIN_MODULE
-                : forRenamedFlag(type).orElse("Use a value that Jackson can read, or mark the field with @JsonIgnore");
+    String forMismatch(Class<?> type, RuntimeException failure) {
+        if (lacksKotlinModule(type)) {
+            return KOTLIN_MODULE;
+        }
+        // Kotlin's module throws this if the JSON lacks a parameter of the constructor
+        if (hasKotlinModule && failure.getClass().getSimpleName().equals("KotlinInvalidNullException")) {
+            return "Annotate the field with @JsonProperty, because Jackson skips a private or internal one";
+        }
+        return forRenamedFlag(type).orElse("Use a value that Jackson can read, or mark the field with @JsonIgnore");
     }
 
     /** Jackson ignores a constructor whose only parameter is such a flag. */
@@ -129,11 +135,24 @@ final class Remedies {
                             field.getName(),
                             StringUtils.uncapitalize(field.getName().substring(2)));
         }
-        boolean isAnnotated = Stream.of(field.getAnnotations())
-                .anyMatch(each -> each.annotationType().getName().contains(".jackson."));
-        return owner.isRecord() || isAnnotated
-                ? forChangedValue()
-                : "Annotate the field with @JsonProperty, or exclude it with @JsonIgnore";
+        return mayBeSkipped(field)
+                ? "Annotate the field with @JsonProperty, or exclude it with @JsonIgnore"
+                : forChangedValue();
+    }
+
+    /** For a time that comes back as another. A field that Jackson skips may get a new one from its initializer. */
+    static String forTime(@Nullable Field field) {
+        String advice = "Use a type of java.time, without a format or serializer that changes it";
+        return field != null && mayBeSkipped(field)
+                ? "Annotate the field with @JsonProperty if the class sets it by itself. Otherwise "
+                        + StringUtils.uncapitalize(advice)
+                : advice;
+    }
+
+    private static boolean mayBeSkipped(Field field) {
+        return !field.getDeclaringClass().isRecord()
+                && Stream.of(field.getAnnotations())
+                        .noneMatch(each -> each.annotationType().getName().contains(".jackson."));
     }
 
     /** For a value that Jackson writes and reads, but changes on the way. */

@@ -58,7 +58,7 @@ record RoundTripDifference(
                     : "Declare the field with its exact type, or name the subtypes with @JsonTypeInfo";
         }
         if (copy != null && (value instanceof Temporal || value instanceof Date || value instanceof Calendar)) {
-            return "Use a type of java.time, without a format or serializer that changes it";
+            return Remedies.forTime(field);
         }
         return field == null ? Remedies.forChangedValue() : remedies.forField(field);
     }

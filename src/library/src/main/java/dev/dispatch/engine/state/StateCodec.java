@@ -286,7 +286,7 @@ public final class StateCodec<S> {
             String remedy = remedies.forDefinition(e);
             return e.getType().isAbstract() ? path(e) + remedy : reason(e) + ". " + remedy;
         }
-        return reason(failure) + ". " + remedies.forMismatch(targetOf(failure));
+        return reason(failure) + ". " + remedies.forMismatch(targetOf(failure), failure);
     }
 
     private static String remedyForConstant(RuntimeException failure) {

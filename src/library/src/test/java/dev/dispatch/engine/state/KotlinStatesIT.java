@@ -61,6 +61,10 @@ class KotlinStatesIT {
 
             data class Private(val id: String, private val pin: Int = 0)
             data class PrivateMended(val id: String, @JsonProperty private val pin: Int = 0)
+            data class Required(val id: String, private val pin: String)
+            data class RequiredMended(val id: String, @JsonProperty private val pin: String)
+            class Stamped(val id: String) { val createdAt = java.time.Instant.now() }
+            class StampedMended(val id: String) { @JsonProperty val createdAt = java.time.Instant.now() }
             data class Internal(val id: String, internal val pin: Int = 0)
             data class InternalMended(val id: String, @JsonProperty internal val pin: Int = 0)
             class Body(val id: String) { val token = java.util.UUID.randomUUID() }
@@ -77,6 +81,7 @@ class KotlinStatesIT {
 
             fun all() = listOf(
                 Private("a", 1), PrivateMended("a", 1), Internal("a", 1), InternalMended("a", 1), Body("a"), BodyMended("a"),
+                Required("a", "b"), RequiredMended("a", "b"), Stamped("a"), StampedMended("a"),
                 Sealed(Shape.Circle(1)), SealedMended(listOf(NamedShape.Circle(1), NamedShape.None)),
                 Filter(Regex("a")), FilterMended(Regex("a").toPattern()), Steps(sequenceOf(1)), StepsMended(listOf(1)))
             """;
@@ -162,6 +167,8 @@ class KotlinStatesIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             Private  | Annotate the field with @JsonProperty
+            Required | Annotate the field with @JsonProperty
+            Stamped  | Annotate the field with @JsonProperty
             Internal | Annotate the field with @JsonProperty
             Body     | Annotate the field with @JsonProperty
             Sealed   | Annotate it with @JsonTypeInfo(use = Id.SIMPLE_NAME)
