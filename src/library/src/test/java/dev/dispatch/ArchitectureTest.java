@@ -2,6 +2,7 @@ package dev.dispatch;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.springframework.scheduling.TaskScheduler;
 
 /** The order of the packages, and which libraries each may use. */
 @AnalyzeClasses(
@@ -103,6 +105,13 @@ class ArchitectureTest {
             .doNotHaveSimpleName("package-info")
             .should()
             .bePublic();
+
+    @ArchTest
+    static final ArchRule backgroundTasksBeginNoTraces = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .areAssignableTo(TaskScheduler.class)
+            .because("OpenTelemetry's agent begins a trace for each task of such a scheduler; use TaskThread");
 
     /** A reader can then begin at the bottom. A nested class counts as part of its file. */
     @ArchTest

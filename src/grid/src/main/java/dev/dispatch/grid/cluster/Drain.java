@@ -9,6 +9,7 @@ import dev.dispatch.grid.member.ProcessShutdown;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.Terms;
+import dev.dispatch.grid.time.TaskThread;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -20,7 +21,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.EventListener;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.stereotype.Component;
 
 /**
@@ -52,9 +52,9 @@ public class Drain implements DisposableBean {
     private final NameClaims claims;
     private final ApplicationEventPublisher events;
     private final int backups;
-    private final ThreadPoolTaskScheduler thread;
+    private final TaskThread thread;
     // Promotions have their own thread, because a step can wait long for a member that a split has cut off
-    private final ThreadPoolTaskScheduler promotions;
+    private final TaskThread promotions;
     private @Nullable Future<?> steps;
     private boolean isTemporary;
     private volatile BooleanSupplier isIdle = () -> true;
@@ -79,10 +79,8 @@ public class Drain implements DisposableBean {
         this.promotions = thread("promotion-", failures);
     }
 
-    static ThreadPoolTaskScheduler thread(String name, TaskFailures failures) {
-        ThreadPoolTaskScheduler thread = failures.scheduler(name, "drain");
-        thread.setDaemon(true);
-        return thread;
+    static TaskThread thread(String name, TaskFailures failures) {
+        return new TaskThread(name, true, failures.of("drain"));
     }
 
     /** Keeps this instance draining until {@code isIdle} says that no turn runs here. */
@@ -218,7 +216,7 @@ public class Drain implements DisposableBean {
 
     private synchronized void beginSteps() {
         if (steps == null) {
-            steps = thread.scheduleWithFixedDelay(this::step, STEP);
+            steps = thread.repeat(this::step, Duration.ZERO, STEP);
         }
     }
 
@@ -318,7 +316,7 @@ public class Drain implements DisposableBean {
 
     @Override
     public void destroy() {
-        promotions.shutdown();
-        thread.shutdown();
+        promotions.abort();
+        thread.abort();
     }
 }

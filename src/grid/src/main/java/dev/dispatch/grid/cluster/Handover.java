@@ -3,14 +3,13 @@ package dev.dispatch.grid.cluster;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.grid.cluster.Instance.State;
 import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.time.TaskThread;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.stereotype.Component;
 
 /**
@@ -35,7 +34,7 @@ public class Handover implements DisposableBean {
     private final DispatchProperties.Cluster settings;
 
     // A reservation can wait long for a member that a split has cut off
-    private final ThreadPoolTaskScheduler thread;
+    private final TaskThread thread;
 
     Handover(
             HazelcastInstance hazelcast,
@@ -54,7 +53,7 @@ public class Handover implements DisposableBean {
 
     /** Begins to drain this instance if enough others stay. The future is done when that is decided. */
     public Future<?> begin() {
-        return thread.schedule(this::drainIfOthersStay, Instant.now());
+        return thread.schedule(this::drainIfOthersStay, Duration.ZERO);
     }
 
     private void drainIfOthersStay() {
@@ -100,8 +99,7 @@ public class Handover implements DisposableBean {
      * as enough others are active.
      */
     public boolean drainWhile(BooleanSupplier wait) {
-        Future<?> requests =
-                thread.scheduleWithFixedDelay(this::requestDrain, Instant.now().plus(STEP), STEP);
+        Future<?> requests = thread.repeat(this::requestDrain, STEP, STEP);
         try {
             return wait.getAsBoolean();
         } finally {
@@ -160,6 +158,6 @@ public class Handover implements DisposableBean {
 
     @Override
     public void destroy() {
-        thread.shutdown();
+        thread.abort();
     }
 }

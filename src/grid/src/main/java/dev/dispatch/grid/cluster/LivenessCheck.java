@@ -7,6 +7,7 @@ import dev.dispatch.grid.member.ProcessShutdown;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.ListenAddress;
 import dev.dispatch.grid.settings.Terms;
+import dev.dispatch.grid.time.TaskThread;
 import java.net.Inet6Address;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -14,7 +15,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.stereotype.Component;
 
 /**
@@ -36,7 +36,7 @@ class LivenessCheck {
     private final boolean hasMemberList;
 
     // Checks have their own thread, because they may wait for DNS
-    private final ThreadPoolTaskScheduler checks;
+    private final TaskThread checks;
     private volatile boolean running;
     private boolean hadOthers;
     private int checksWithoutAddress;
@@ -55,18 +55,17 @@ class LivenessCheck {
         this.maxChecksWithoutAddress = properties.cluster().failureDetection().dividedBy(CHECK_INTERVAL);
         this.choosesAddress = ListenAddress.bindAddress(properties).isAnyLocalAddress();
         this.hasMemberList = MemberReset.isEnabled(hazelcast.getConfig());
-        this.checks = failures.scheduler("membership-checks-", "membership");
-        checks.setWaitForTasksToCompleteOnShutdown(true); // does not interrupt them; a check ends its own thread
+        this.checks = new TaskThread("membership-checks-", false, failures.of("membership"));
     }
 
     void start() {
         running = true;
-        var unused = checks.scheduleWithFixedDelay(this::checkMember, CHECK_INTERVAL);
+        var unused = checks.repeat(this::checkMember, Duration.ZERO, CHECK_INTERVAL);
     }
 
     void stop() {
         running = false;
-        checks.shutdown();
+        checks.stop();
     }
 
     private void checkMember() {
@@ -115,7 +114,7 @@ class LivenessCheck {
     }
 
     private void end(String reason) {
-        checks.shutdown();
+        checks.stop();
         log.error(Terms.of("{} {}; this instance ends"), instances.self().name(), reason);
         AvailabilityChangeEvent.publish(events, this, LivenessState.BROKEN);
     }

@@ -2,9 +2,9 @@ package dev.dispatch.grid.cluster;
 
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.cluster.MembershipListener;
-import java.time.Instant;
+import dev.dispatch.grid.time.TaskThread;
+import java.time.Duration;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.stereotype.Component;
 
 /** Reacts when other members come and go, and publishes {@link InstanceEvent}s. */
@@ -15,14 +15,13 @@ class MembershipEvents implements MembershipListener {
     private final ApplicationEventPublisher events;
 
     /** Event listeners may wait for other instances, which Hazelcast's event threads must not do. */
-    private final ThreadPoolTaskScheduler thread;
+    private final TaskThread thread;
 
     MembershipEvents(Instances instances, Drain drain, ApplicationEventPublisher events, TaskFailures failures) {
         this.instances = instances;
         this.drain = drain;
         this.events = events;
-        this.thread = failures.scheduler("membership-events-", "membership");
-        thread.setWaitForTasksToCompleteOnShutdown(true); // does not interrupt them
+        this.thread = new TaskThread("membership-events-", false, failures.of("membership"));
     }
 
     /** Announces this instance: if it has rejoined the others after a split, they do not know its new id yet. */
@@ -55,12 +54,12 @@ class MembershipEvents implements MembershipListener {
         thread.execute(task);
     }
 
-    void schedule(Runnable task, Instant time) {
-        var unused = thread.schedule(task, time);
+    void schedule(Runnable task, Duration delay) {
+        var unused = thread.schedule(task, delay);
     }
 
     void stop() {
-        thread.shutdown();
+        thread.stop();
     }
 
     void publish(InstanceEvent event) {

@@ -7,7 +7,6 @@ import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.core.LifecycleListener;
 import dev.dispatch.grid.settings.StartRefusedException;
 import java.time.Duration;
-import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
@@ -67,8 +66,7 @@ class MergeListener implements LifecycleListener {
             events.publishEvent(e);
         } catch (HazelcastException e) {
             // such as in a second split
-
-            membership.schedule(this::renewClaim, Instant.now().plus(RETRY_INTERVAL));
+            membership.schedule(this::renewClaim, RETRY_INTERVAL);
             throw e;
         }
     }

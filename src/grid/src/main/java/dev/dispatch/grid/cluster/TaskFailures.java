@@ -6,12 +6,9 @@ import com.hazelcast.core.OperationTimeoutException;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import com.hazelcast.spi.exception.RetryableException;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.stereotype.Component;
 import org.springframework.util.ErrorHandler;
 
@@ -40,18 +37,6 @@ public record TaskFailures(Meters meters) {
                 // Counted above. A full heap must not end the task by way of its log
             }
         };
-    }
-
-    /** A scheduler for a task that rarely has work. Its one thread ends while nothing is scheduled. */
-    ThreadPoolTaskScheduler scheduler(String threadName, String task) {
-        ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
-        scheduler.setThreadNamePrefix(threadName);
-        scheduler.setErrorHandler(of(task));
-        scheduler.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // an event can follow the stop
-        scheduler.initialize();
-        scheduler.getScheduledThreadPoolExecutor().setKeepAliveTime(2, TimeUnit.SECONDS);
-        scheduler.getScheduledThreadPoolExecutor().allowCoreThreadTimeOut(true);
-        return scheduler;
     }
 
     private static boolean isExpected(Throwable failure) {

@@ -1,4 +1,7 @@
-/** How background work is timed: {@link Loop} repeats it, {@link Alarm} runs it later, and {@link Watchdog} notices a freeze. */
+/**
+ * How background work is timed: {@link Loop} repeats one step, {@link TaskThread} runs several tasks, {@link Alarm} runs
+ * one task later, and {@link Watchdog} notices a freeze.
+ */
 @NullMarked
 package dev.dispatch.grid.time;
 

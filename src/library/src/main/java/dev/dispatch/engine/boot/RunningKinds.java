@@ -34,6 +34,7 @@ import dev.dispatch.grid.member.transport.Transport;
 import dev.dispatch.grid.registry.RosterMerges;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.grid.time.TaskThread;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -52,7 +53,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
@@ -255,7 +255,7 @@ final class RunningKinds {
     }
 
     /** Begins the turns of this instance's own kinds. */
-    void takeTurns(TaskScheduler background) {
+    void takeTurns(TaskThread background) {
         MemberKinds members = new MemberKinds(member.getCluster());
         for (Running kind : own) {
             String name = kind.client().kind().name();

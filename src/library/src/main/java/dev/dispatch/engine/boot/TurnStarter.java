@@ -2,11 +2,11 @@ package dev.dispatch.engine.boot;
 
 import dev.dispatch.grid.cluster.Drain;
 import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.time.TaskThread;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** Starts the turns once: when the application is ready, or when it has taken too long to get ready. Thread-safe. */
 final class TurnStarter {
@@ -19,7 +19,7 @@ final class TurnStarter {
     private final RunningKinds kinds;
     private final Drain drain;
     private final StartupBarrier barrier;
-    private final ThreadPoolTaskScheduler background = new ThreadPoolTaskScheduler();
+    private final TaskThread background;
 
     /** False once the turns have started, or the engine has stopped. */
     private boolean isWaiting = true;
@@ -28,10 +28,7 @@ final class TurnStarter {
         this.kinds = kinds;
         this.drain = drain;
         this.barrier = barrier;
-        background.setThreadNamePrefix("worker-schedules-");
-        background.setDaemon(true);
-        background.setErrorHandler(failures.of("schedules"));
-        background.initialize();
+        this.background = new TaskThread("worker-schedules-", true, failures.of("schedules"));
     }
 
     synchronized void startNow() {
@@ -45,8 +42,7 @@ final class TurnStarter {
     /** Starts the turns after a timeout, unless {@link #startNow} comes first. */
     synchronized void startAfterTimeout() {
         if (isWaiting) {
-            var unused = background.schedule(
-                    this::onTimeout, background.getClock().instant().plus(READINESS_TIMEOUT));
+            var unused = background.schedule(this::onTimeout, READINESS_TIMEOUT);
         }
     }
 
@@ -62,16 +58,16 @@ final class TurnStarter {
 
     /** Repeats a background task from now until {@link #stop}. */
     void repeat(Runnable task, Duration delay) {
-        var unused = background.scheduleWithFixedDelay(task, delay);
+        var unused = background.repeat(task, Duration.ZERO, delay);
     }
 
     boolean isStopped() {
-        return background.getScheduledExecutor().isShutdown();
+        return background.isStopped();
     }
 
     /** Prevents a later start, and ends the background tasks of the kinds. Running turns go on. */
     synchronized void stop() {
         isWaiting = false;
-        background.shutdown();
+        background.abort();
     }
 }

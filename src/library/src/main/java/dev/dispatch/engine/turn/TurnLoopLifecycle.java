@@ -11,6 +11,7 @@ import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.grid.cluster.TaskFailures;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.grid.time.TaskThread;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -22,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
-import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.util.ErrorHandler;
 
@@ -119,15 +119,13 @@ public final class TurnLoopLifecycle<S> {
      * @param rosters the path of calls, by which the changed schedules are applied
      * @param processes the processes of the instances that have this kind, the youngest last
      */
-    public void takeTurns(RosterClient rosters, TaskScheduler background, Supplier<List<UUID>> processes) {
+    public void takeTurns(RosterClient rosters, TaskThread background, Supplier<List<UUID>> processes) {
         loop.takeTurns();
         ScheduleReview<S> review = new ScheduleReview<>(kind, rosters, context.clock());
         // A review reads all workers. After a join, the turns of the arriving rosters come first
         Duration delay = processes.get().size() > 1 ? REVIEW_INTERVAL : Duration.ZERO;
-        var unused = background.scheduleWithFixedDelay(
-                () -> review.run(client.keys(), client.instances().process(), processes.get()),
-                background.getClock().instant().plus(delay),
-                REVIEW_INTERVAL);
+        var unused = background.repeat(
+                () -> review.run(client.keys(), client.instances().process(), processes.get()), delay, REVIEW_INTERVAL);
     }
 
     /** See {@link KindMetrics#lateness}. */
