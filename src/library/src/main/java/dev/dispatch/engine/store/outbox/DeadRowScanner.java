@@ -21,6 +21,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
  *
  * <p>After a slow read of the relay, another thread scans the outbox and counts its dead rows. While there are many, the
  * scans go on, and tell the relay where the {@link LiveRows} are. Only the save loop calls this class.
+ *
+ * <p>The relay cannot simply continue after the last id that it has read, because rows do not commit in the order of
+ * their ids. The other thread cannot read the rows for the relay either, because a roster refuses rows that were read
+ * before its last save.
  */
 public final class DeadRowScanner {
 
