@@ -24,6 +24,9 @@ package dev.dispatch.worker;
  * <p>In a post-commit listener of Hibernate, a change gets a commit of its own, so a crash between the two commits loses
  * it. In {@code afterCommit()} of a synchronization without JPA, Spring commits nothing more. The change can then be lost,
  * and Dispatch logs an error. Use {@code REQUIRES_NEW} there.
+ *
+ * <p>A {@code @TransactionalEventListener} still holds the connection after the commit. On SQLite without JPA, it also
+ * holds the write lock, because the driver begins the next transaction at once.
  */
 public interface OnCommit<S> {
 

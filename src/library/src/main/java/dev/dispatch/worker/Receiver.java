@@ -29,6 +29,12 @@ import org.jspecify.annotations.Nullable;
  * nor has {@code @JsonSubTypes}. It is also refused if two message classes have the same simple name, or if the bean
  * overrides {@link #turn} but not {@link #schedule}.
  *
+ * <p>Turns and messages share the settings of the kind, such as its {@code limit} and {@code timeout}.
+ *
+ * <p>Because a worker handles one message at a time, it can limit work by key. For three exports at a time for each
+ * tenant, export in {@link #receive}, and send each export to one of the workers {@code tenant/0} to {@code tenant/2}.
+ * An export then waits for its own worker, even if another is free.
+ *
  * @param <M> a record, or a sealed interface of records
  */
 public interface Receiver<S, M extends WorkerMessage<S>> extends Worker<S> {

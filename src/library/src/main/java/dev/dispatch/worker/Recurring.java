@@ -43,6 +43,11 @@ import java.lang.annotation.Target;
  *
  * <p>A job that has used up its {@code max-attempts} skips the run. It does not pause, because one bad night must not
  * stop all later nights.
+ *
+ * <p>Two applications that share a store need different kinds for their jobs, so set {@code dispatch.recurring-kind} in
+ * one of them.
+ *
+ * <p>The method may be {@code @Transactional} or {@code @Retryable}. The pause of a job survives a deploy.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

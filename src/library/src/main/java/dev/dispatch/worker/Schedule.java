@@ -49,6 +49,12 @@ public final class Schedule {
      * <p>A message moves the turn only if the new state gives another time than the former state. So it does not postpone
      * {@code at(now().plus(…))}, and frequent messages cannot keep that turn from running. For an idle timeout, call {@link Turn#next}
      * in {@link Receiver#receive}, or keep the time in the state.
+     *
+     * <p>A deploy does not postpone a turn, because {@code at(now().plus(…))} would then move with each restart. To
+     * apply a later time, call {@link Workers#update}.
+     *
+     * <p>The oldest deadline goes first. So a worker with {@code at(createdAt.minus(Duration.ofHours(1)))} passes a
+     * backlog of the last hour. Set such a time by {@code enlist} or {@code update}, and not in a turn.
      */
     public static Schedule at(Instant time) {
         return new Schedule(At.of(time));

@@ -11,6 +11,9 @@ public interface Turn {
     /**
      * A UUID for this turn, for example for the header {@code Idempotency-Key}. It is the same in every attempt, unless a caller changes the state
      * between two of them. For a message, it derives from the idempotency key if there is one, and never changes.
+     *
+     * <p>A retry gets a new id after {@link Workers#update} or {@link Workers#put} of another state, or after a message
+     * that changes the schedule.
      */
     String id();
 

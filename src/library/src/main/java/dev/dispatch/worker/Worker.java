@@ -45,6 +45,11 @@ package dev.dispatch.worker;
  * its scale, a time keeps its zone, and an empty list does not become null. Your own format or serializer may truncate a
  * time, but must not round a number.
  *
+ * <p>A turn that fails on its state repeats its side effects. So Dispatch also checks the types of states and messages
+ * at the start and in {@link TestWorkers}. It warns about fields that it would lose, annotations of Jackson 2, and
+ * enums with labels. It checks every message class, but not the subtypes of a state or a field. It also skips types
+ * that your own code deserializes, such as an enum with a {@code @JsonCreator}.
+ *
  * <h2>Deploys</h2>
  *
  * <p>An instance preserves the fields that only another version knows, also with {@code ignoreUnknown}. If it changes

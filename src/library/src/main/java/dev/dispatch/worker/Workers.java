@@ -23,9 +23,17 @@ import java.util.stream.Stream;
  *
  * <p>A method throws an {@link IllegalArgumentException}, and changes nothing, if a new name is invalid, or if a state or message is too large or would not
  * come back equal from JSON.
+ *
+ * <p>If the database rejects a worker, for example by a constraint, the call throws. But its change stays in memory,
+ * and Dispatch retries the save. Other workers are saved.
  */
 public interface Workers<S> {
-    /** Enlists a worker, and returns false if the name is taken. */
+    /**
+     * Enlists a worker, and returns false if the name is taken.
+     *
+     * <p>If one instance gets more than about 130 new workers of a kind a second, Dispatch batches their first turns.
+     * That adds up to 100 ms.
+     */
     boolean enlist(String name, S state);
 
     /** Enlists workers whose names are free, and returns how many. Checks all names and states first. The first turns are spread over the interval of their schedule. */
@@ -78,6 +86,9 @@ public interface Workers<S> {
      *
      * <p>If the last state of an ended worker is no longer kept, a repeat returns the state from {@link Receiver#initial}, or
      * throws a {@link NoSuchElementException} if that state is null.
+     *
+     * <p>A failure other than a {@link MessageRejectedException} appears in the console, and raises the alert
+     * {@code CallsFailing}.
      *
      * @throws MessageFailedException if the attempt has failed, or the worker has ended first. The message leaves no dead letter then.
      *     It does leave one if the caller's instance dies before it gets this exception, even after a rejection
@@ -177,6 +188,9 @@ public interface Workers<S> {
      * waits too.
      *
      * <p>If an update from a turn is refused, the target begins no new turn for one second, so that the caller can retry.
+     *
+     * <p>Do not call this method in a transaction. Its change survives a rollback. It also waits for a running turn,
+     * which may wait for a row that you have locked.
      *
      * @throws NoSuchElementException if there is no such worker
      * @throws UnreadableStateException if its state does not fit the type

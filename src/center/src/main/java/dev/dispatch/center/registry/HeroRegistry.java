@@ -33,6 +33,24 @@ import org.springframework.stereotype.Component;
  * All workers of the cluster, from any center. A command returns once the owner and its backups have executed it. A call to other
  * centers that is not answered within ten seconds throws {@link WorkersUnavailableException}. Commands also throw it while
  * there are too few centers.
+ *
+ * <p>A split brain has these corner cases:
+ *
+ * <ul>
+ *   <li>A hero that has ended on one side is gone after the merge only if that side still has its tombstone. A
+ *       tombstone lasts one hour, or less if over 1.7 million heroes end in that time.
+ *   <li>If two centers cannot reach each other, but both reach a third, one of the two leaves within 15 s, and rejoins
+ *       later. Commands can get 503 meanwhile.
+ *   <li>During a split or a freeze, an undo can fail, and the hero is terminated anyway.
+ *   <li>If all centers of the smaller side stop before the merge, only their saved changes survive. These changes
+ *       appear after the next full stop.
+ *   <li>A center of the smaller side exits if its city is taken, or if a shared setting differs.
+ *   <li>If the store was down during the split, avoid a full stop until the merged heroes are saved.
+ * </ul>
+ *
+ * <p>A termination that can still be undone is not done yet, so its heroes can live on after a full stop.
+ *
+ * <p>A request that searches all heroes takes longer as their number grows, and has a timeout of 10 s.
  */
 @Component
 public class HeroRegistry {

@@ -16,6 +16,19 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The settings that a center has besides its {@link DispatchProperties}. Each can be set in the environment: {@code dispatch.hero.max-wound}
  * is {@code DISPATCH_HERO_MAX_WOUND}.
  *
+ * <p>Some settings have corner cases:
+ *
+ * <ul>
+ *   <li>If the bind address is IPv6, open the page by a host name, or it cannot fail over.
+ *   <li>The shutdown delay lets load balancers remove the center. SIGTERM has no such delay.
+ *   <li>With a failure detection above 10 s, requests for the heroes of a lost center can get 503.
+ *   <li>A hero's first turn comes up to 0.5 s before the end of its interval.
+ *   <li>An {@code application.yaml}, or a setting below {@code spring}, {@code server}, {@code management} or
+ *       {@code springdoc}, turns Spring AOT off and slows the start.
+ *   <li>A start is quick only if {@code bin/build} had the same {@code JAVA_HOME} and {@code DISPATCH_JAVA_OPTS} as the
+ *       center. If starts stay slow, delete {@code target/center}, and build again.
+ * </ul>
+ *
  * @param port the HTTP port ({@code PORT}); 0 for any free port; by default the port of the city, or the next free one
  * @param publicUrl the URL by which browsers reach the center, if it is not that of its bind address
  * @param publishedPorts the host ports that are mapped to the HTTP ports of the centers, for example by Docker

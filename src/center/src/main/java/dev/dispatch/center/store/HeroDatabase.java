@@ -33,6 +33,21 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /**
  * The heroes in the store. Several centers may use the same database at once. Times are in milliseconds of the cluster's clock.
  * Every method can throw a {@link StoreException}.
+ *
+ * <p>Rare faults of the store have these effects:
+ *
+ * <ul>
+ *   <li>If it rejects a hero, for example by a constraint, the other heroes are saved, and the log names the rejected
+ *       one. A full stop loses that hero.
+ *   <li>If it is replaced by an older copy, running centers save all heroes again. But heroes that have ended since the
+ *       copy return after the next full stop.
+ *   <li>If it loses power, SQLite can lose the last commits.
+ * </ul>
+ *
+ * <p>By default, time stands still for the heroes during a full stop, unless the stop is shorter than 10 s.
+ *
+ * <p>If the store is down at the start, a center checks it later, and exits if that check fails. Only the oldest active
+ * center keeps running, to keep the heroes. Do not stop that center until the database is repaired.
  */
 class HeroDatabase {
     /** The kind in a {@link RosterId}: a center has only one. */

@@ -35,6 +35,8 @@ import org.springframework.stereotype.Component;
  * each promotion needs a permit.
  *
  * <p>A caller-only instance is drained from its start, and is never promoted.
+ *
+ * <p>If the last active instance stops gracefully, a drained one does resume by itself.
  */
 @Component
 public class Drain implements DisposableBean {

@@ -20,6 +20,11 @@ import org.springframework.stereotype.Component;
 /**
  * Checks the own member every second. Ends this instance if that member has stopped, or has lost its address for good.
  * Otherwise it repeats a pending announcement, and runs the {@link AloneCheck}.
+ *
+ * <p>To end the instance, a center exits, and an application reports a broken liveness.
+ *
+ * <p>While its address is gone, a center is not ready. It rejoins when that address is back. If the machine gets
+ * another address, the center needs a restart.
  */
 @Component
 class LivenessCheck {

@@ -29,6 +29,8 @@ import java.util.stream.Stream;
  *
  * <p>Hazelcast could also migrate all rosters of a partition in one message. That needs more heap, and does not reduce
  * lateness.
+ *
+ * <p>The pauses make a join or a stop take longer. Centers do not pace their migrations.
  */
 public final class MigrationPacer implements MigrationInterceptor {
     private static final Duration MIN_PAUSE = Duration.ofMillis(50);

@@ -38,6 +38,9 @@ import java.util.function.Supplier;
  *
  * <p>It merges only when it reaches all members of the other half. Otherwise the migrations to and from the members that are out of reach
  * would block each other, and the whole cluster with them.
+ *
+ * <p>With a member list, a member joins only if all living listed instances answer. If two members cannot reach each
+ * other, Hazelcast removes one of them. So without this check, a joining member could evict a listed instance.
  */
 final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener<ServerConnection> {
     private static final int CONNECT_MILLIS = 1_000;

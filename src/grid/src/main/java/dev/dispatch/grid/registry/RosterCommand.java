@@ -12,6 +12,24 @@ import org.jspecify.annotations.Nullable;
  * A change of a roster, executed by its owner and replayed by its backups. If the roster is not loaded, it does nothing, and
  * answers null. Several partition threads may share one instance, and it may arrive before the application context is ready, so it has no
  * mutable state and looks up no beans.
+ *
+ * <p>These rules hold for all code that touches a roster:
+ *
+ * <ul>
+ *   <li>A roster belongs to its partition thread. Access it only by a command or a {@link RosterQuery}: no {@code get},
+ *       predicate, index or entry listener.
+ *   <li>A command gives the same result on every replica. It uses no clock, locale, hash order or random source but its
+ *       arguments.
+ *   <li>Change an application's worker only by an event of {@code WorkerLifecycle}.
+ *   <li>Each change of a stored roster must move its mark, or a stale copy would look current.
+ *   <li>Check first, then change: after an exception, no backup is sent.
+ *   <li>{@code Rosters.submit} with one key waits for the backups; only in the library can a {@code BackupPolicy} skip
+ *       that wait. With a set of keys, it never waits.
+ *   <li>An answer shares nothing mutable with its roster, because a caller in the same process gets no copy.
+ *   <li>Loops and Hazelcast's callbacks never wait for another member.
+ *   <li>Components of records are wire format. Merge policies travel by class name, and so do the exceptions that
+ *       {@code MemberConfig} allows.
+ * </ul>
  */
 public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nullable R> {
     R run(Roster roster);

@@ -11,6 +11,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The settings of the engine.
  *
+ * <p>On loopback, instances search only the first 20 ports for each other. If the bind address is IPv6, the hosts of
+ * the other instances need IPv6 addresses too.
+ *
  * @param instanceName the name of this instance; by default its host and port, such as shop-7d9f:5701
  * @param city an alias of instance-name; ignored if that is set
  * @param bindAddress the address on which this instance listens; with the discovery database, by default the one that leads to the database

@@ -9,7 +9,13 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** H2 2, in standard SQL, which all its compatibility modes accept. */
+/**
+ * H2 2, in standard SQL, which all its compatibility modes accept.
+ *
+ * <p>H2 does not allow {@code AUTO_SERVER=TRUE} with the recommended settings for a file, so several instances need a
+ * server. H2 ignores the network timeouts of the store. So without {@code NETWORK_TIMEOUT} in the URL, a silent server
+ * blocks the store for ever.
+ */
 final class H2Dialect extends Dialect {
     H2Dialect() {
         super("h2");

@@ -20,6 +20,11 @@ import org.springframework.jdbc.support.JdbcUtils;
  * Finds the primary among the hosts of a PostgreSQL URL, with a separate attempt for each host. The driver itself
  * shares one timeout among all hosts, so a host that drops packets leaves no time for the next one. Needs no class of
  * the driver. Thread-safe.
+ *
+ * <p>The pool of an application needs {@code loadBalanceHosts} in its URL. Otherwise it would spend its whole timeout
+ * on a dead host.
+ *
+ * <p>The store uses only the primary, because a standby looks like a restored database.
  */
 final class PostgresqlHosts {
     private static final Pattern SEVERAL_HOSTS = Pattern.compile("jdbc:postgresql://([^/?]+,[^/?]+)/");

@@ -9,6 +9,9 @@ import org.springframework.core.annotation.Order;
 /**
  * Announces the stop as soon as the application begins to close. {@link TurnPhase} would be too late, because other
  * listeners and the web server can use up all the time until a kill.
+ *
+ * <p>The announcement tells the rosters and the store that a kill no longer counts as a crash. Otherwise three deploys
+ * during a long turn could pause its worker.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 record StopAnnouncer(WorkerEngine engine, ApplicationContext application)

@@ -23,6 +23,9 @@ import java.util.concurrent.TimeoutException;
 /**
  * Delivers one command to one stored roster. It sends the command again and again until it is acknowledged. Each such {@link Call} is a
  * <em>copy</em>, and the roster deduplicates the copies. Only the caller's thread uses a delivery.
+ *
+ * <p>A roster forgets the ids of commands at a load, and after some time. A delayed copy could then run a command
+ * twice. So a command expires at a deadline, and at the roster's next load.
  */
 final class CallDelivery {
 

@@ -15,6 +15,12 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Makes the calls of an application with a store. A call returns when the backups have its change, and then the store, as far as
  * {@code dispatch.store.acknowledge} asks for that. Thread-safe.
+ *
+ * <p>The default is {@code prefer-stored}, because applications rely on calls that succeed during an outage. Such a
+ * call returns only after all listed instances have answered a ping. Otherwise a cut-off instance could still reach the
+ * database, and go on without the change.
+ *
+ * <p>A long save does not count as an outage. Otherwise calls would return before they are saved.
  */
 public final class DurableClient extends ReplicatingClient {
 

@@ -26,7 +26,20 @@ import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 import tools.jackson.databind.JsonNode;
 
-/** The API by which people change workers. Each change is logged. */
+/**
+ * The API by which people change workers. Each change is logged.
+ *
+ * <p>The body of an action selects the workers in one of three ways:
+ *
+ * <ul>
+ *   <li>{@code {"names": ["Printer"]}}: the named workers, up to 500.
+ *   <li>{@code {"all": true}}: all workers of the kind.
+ *   <li>{@code {"search": "Print", "status": "failing"}}: the matching workers. {@code state} and {@code cause} work
+ *       too.
+ * </ul>
+ *
+ * <p>With {@code ?atMost=12}, an action answers 409 and changes nothing if the body selects more than 12 workers.
+ */
 record ActionsController(KindLookup kinds) {
     private static final int MAX_BODY_BYTES = 512 * 1_024;
     private static final Set<String> CRITERIA = Set.of("search", "status", "cause", "state");

@@ -22,6 +22,8 @@ import org.springframework.web.server.ResponseStatusException;
 /**
  * Resolves a search of the JSON of dead letters to their ids. No command carries the text, because a roster of an
  * earlier version would ignore it, and discard all dead letters.
+ *
+ * <p>The search ignores case, and reads all stored dead letters of the kind.
  */
 record DeadLetterSearch(Supplier<Instances> instances, Supplier<Optional<WorkerStore>> store) {
 

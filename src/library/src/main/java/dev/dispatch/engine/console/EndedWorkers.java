@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 /**
  * Lists the finished and terminated workers of a kind. The store has them for as long as {@code keep-ended} says. The
  * rosters have only the latest ones, including those that are not saved yet.
+ *
+ * <p>The list begins with the latest worker, and counts at most 10,000.
  */
 record EndedWorkers(KindClient<?> client, Optional<WorkerStore> store) {
     private static final Comparator<WorkerSnapshot> LATEST_FIRST =

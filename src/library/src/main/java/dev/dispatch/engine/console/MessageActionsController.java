@@ -27,7 +27,26 @@ import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 import tools.jackson.databind.JsonNode;
 
-/** The API by which people retry and discard waiting messages and dead letters. Each change is logged. */
+/**
+ * The API by which people retry and discard waiting messages and dead letters. Each change is logged.
+ *
+ * <p>The body of a request selects the messages:
+ *
+ * <ul>
+ *   <li>{@code {"name": "Ada", "id": "…"}}: one message. {@code /messages/retry} takes only this form.
+ *   <li>{@code {"name": "Ada", "all": true}}: all messages or dead letters of a worker.
+ *   <li>{@code {"search": "Ad"}}: the dead letters of the workers whose name contains this text.
+ *   <li>{@code {"all": true}}: the dead letters of the whole kind.
+ *   <li>{@code {"body": "S71"}}: the dead letters whose JSON contains this text. You can add {@code name} or
+ *       {@code search}.
+ * </ul>
+ *
+ * <p>If you copy {@code until} from a list into the body, the request leaves newer messages alone. The answer counts
+ * the changed {@code messages} and the {@code skipped} ones.
+ *
+ * <p>A retry skips a dead letter if its mailbox is full. It also does so if the worker is unknown, and {@code initial}
+ * creates none.
+ */
 record MessageActionsController(KindLookup kinds, DeadLetterSearch search) {
     private static final int MAX_BODY_BYTES = 4_096;
 

@@ -14,7 +14,11 @@ import org.springframework.util.Assert;
 import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 
-/** The API that pauses and resumes whole kinds. Each change is logged. */
+/**
+ * The API that pauses and resumes whole kinds. Each change is logged.
+ *
+ * <p>The lateness of a paused kind raises no alert, but a pause of over an hour does.
+ */
 record PausesController(KindLookup kinds, Supplier<KindPauses> pauses, Supplier<Instances> instances) {
     private static final int MAX_BODY_BYTES = 4_096;
 

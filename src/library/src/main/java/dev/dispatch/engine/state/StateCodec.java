@@ -25,6 +25,10 @@ import tools.jackson.databind.exc.ValueInstantiationException;
 /**
  * Writes the states of a kind as JSON. A state comes back equal, or writing it fails. A stored value is read exactly, or reading it fails.
  * Fields that only another version of the application knows stay as they are. Thread-safe.
+ *
+ * <p>Stored states and users' SQL depend on the field names of the application's mapper. But a mapper that suits a REST
+ * API may round, drop zones or omit empty values. So the codec overrides such settings, and reads each state back to
+ * check it.
  */
 public final class StateCodec<S> {
     private static final Pattern LINE_BREAK = Pattern.compile("\\s*\\R\\s*");

@@ -21,6 +21,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /**
  * The rows of {@code dispatch_keys}. A row is found by a digest of the name and the key. So keys compare exactly in each database, and
  * a long key fits into an index of MySQL.
+ *
+ * <p>A week of idempotency keys would fill the heap, so a roster keeps a key only until this table has it.
  */
 final class KeyTable {
 

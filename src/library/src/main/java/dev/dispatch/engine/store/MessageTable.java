@@ -21,7 +21,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** The rows of {@code dispatch_messages}, which has waiting messages and dead letters. */
+/**
+ * The rows of {@code dispatch_messages}, which has waiting messages and dead letters.
+ *
+ * <p>Messages have a table of their own, because the cost of a message must not grow with the length of its mailbox.
+ */
 final class MessageTable {
 
     private static final String COLUMNS =

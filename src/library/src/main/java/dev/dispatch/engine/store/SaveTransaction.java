@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The transaction of one {@link FencedTable#commit}. It moves the marks, writes the rows, and checks the epoch. The epoch comes last, so a long
  * save does not delay a change of the member list.
+ *
+ * <p>The database ends a save that is idle for 3 s. Otherwise the locks of a frozen owner would block the takeover.
  */
 final class SaveTransaction {
     // The limits of a statement. The next one must be ready well within Dialect.SAVE_IDLE_TIMEOUT

@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * {@code ADD COLUMN}.
  *
  * <p>A value is a string, a whole number or null. Times are epoch milliseconds. The columns {@code term} and {@code stamp} are unused.
+ *
+ * <p>Where {@code jsonb} refuses a character or a number, {@code state} has a substitute, and {@code exact_state} has
+ * the original.
  */
 enum WorkerColumn {
     // The primary key

@@ -18,7 +18,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An attempt to handle the first message in a worker's mailbox. */
+/**
+ * An attempt to handle the first message in a worker's mailbox.
+ *
+ * <p>A key is checked when its message is handled, and not when it is sent. That covers all ways of sending in one
+ * place.
+ */
 final class MessageTask<S> implements TurnTask<S> {
     private static final int DEFAULT_MAX_ATTEMPTS = 10;
 

@@ -10,6 +10,10 @@
  *   <li>{@link TurnObserver} and {@link KindMetrics} report turns to traces, logs and meters.
  *   <li>{@link ScheduleReview} and {@link NamingStrategyCheck} deal with a deploy that changes a schedule or the names in a state.
  * </ul>
+ *
+ * <p>A new worker or message gets an exchange at once, because a person often waits for it. The price is more
+ * exchanges, so during a flood they wait briefly for each other. Turns are not handed out ahead of time, because they
+ * could then begin after an acknowledged {@code pause}.
  */
 @NullMarked
 package dev.dispatch.engine.turn;

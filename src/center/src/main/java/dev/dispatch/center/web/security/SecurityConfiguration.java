@@ -63,6 +63,10 @@ import org.springframework.web.filter.RequestContextFilter;
 /**
  * Lets everybody read heroes, centers and events; with a password set, only a {@link Role#DISPATCHER} may change anything. The server
  * keeps no sessions, so that every center accepts the forms and logins of every other.
+ *
+ * <p>The content security policy allows only the center's own scripts, and no frames. A center also bounds the size of
+ * requests, and disconnects stalled clients. Requests for pages beyond the first 1,000 heroes run one at a time, so
+ * they can get 503.
  */
 @Configuration(proxyBeanMethods = false)
 class SecurityConfiguration {

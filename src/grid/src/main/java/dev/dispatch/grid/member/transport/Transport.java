@@ -35,6 +35,10 @@ import org.slf4j.LoggerFactory;
  * <p>A map must keep its values as objects, and have no asynchronous backups, listeners, locks or expiry. Thread-safe.
  *
  * <p>It updates Hazelcast's replica versions, so Hazelcast still repairs a backup that has missed a change.
+ *
+ * <p>Hazelcast replicates each partition by itself, and its messages are expensive. No public operation covers several
+ * partitions and waits for their backups. Centers do not use this class, because that change would break their rolling
+ * upgrade.
  */
 public final class Transport {
     private static final String KEY = "dispatch.transport";

@@ -12,6 +12,18 @@ import java.util.stream.Collectors;
 /**
  * The side of a possible split on which this instance is: the members in its view, and the rules by which they become the member list.
  *
+ * <p>These rules decide how soon a side may replace the list:
+ *
+ * <ul>
+ *   <li>Half of the instances may do so at once, because the compare-and-set breaks the tie. So one of two instances
+ *       can go on.
+ *   <li>Only instances with data count for the half. Otherwise drained or starting instances could evict the working
+ *       ones.
+ *   <li>A smaller side may go on after a delay, because a split can leave no side with half.
+ *   <li>A side without a listed member waits until the heartbeats of all listed instances have expired. Such a side may
+ *       be a new instance that reaches only the database.
+ * </ul>
+ *
  * @param view of this instance, by member id
  * @param lite the listed processes that held no data when this instance last saw them
  */

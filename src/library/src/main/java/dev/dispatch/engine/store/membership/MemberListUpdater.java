@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The view of one instance would not suffice. Hazelcast removes members one at a time, so after a split a view can still contain
  * members of the other side. Not thread-safe.
+ *
+ * <p>The list and the heartbeats must never move to other columns, so that an incompatible version notices the cluster,
+ * and waits.
  */
 public final class MemberListUpdater {
     private static final long MIN_PAUSE_MILLIS = 25;
