@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member where workers live or lived.
  *
- * <p>A center's API and wire format call the move count {@code epoch}. It is not the epoch of the member list.
+ * <p>A center's API and wire format count the moves of a roster in a field named {@code epoch}. That field is not the
+ * epoch of the member list.
  *
  * @param centerId the id of the member, also in an application
  * @param city the name of the instance, kept here because the member may be gone
