@@ -80,7 +80,7 @@ class WorkersAutoConfiguration {
         return new StorePause(engine, application);
     }
 
-    @Bean
+    @Bean("dispatch.instances")
     WorkerInstances dispatchInstances(ObjectProvider<WorkerEngine> engines) {
         return new InstanceNames(engines.getIfAvailable());
     }
@@ -125,7 +125,14 @@ class WorkersAutoConfiguration {
         return LibrarySetting.ENABLED.valueIn(settings);
     }
 
-    private record InstanceNames(@Nullable WorkerEngine engine) implements WorkerInstances {
+    /** Not a record, because an aspect of the application needs a subclass. */
+    static class InstanceNames implements WorkerInstances {
+        private final @Nullable WorkerEngine engine;
+
+        InstanceNames(@Nullable WorkerEngine engine) {
+            this.engine = engine;
+        }
+
         @Override
         public String ownName() {
             return instances().self().name();

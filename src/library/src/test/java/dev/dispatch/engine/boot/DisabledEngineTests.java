@@ -8,8 +8,10 @@ import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.web.servlet.function.RouterFunction;
 
@@ -41,6 +43,20 @@ class DisabledEngineTests {
                     assertThatThrownBy(application.getBean(WorkerInstances.class)::names)
                             .isInstanceOf(WorkersUnavailableException.class)
                             .hasMessageContaining("dispatch.enabled=false");
+                });
+    }
+
+    @Test
+    void beanOfTheInstancesLeavesItsNameToTheApplicationAndCanBeProxied() {
+        new WebApplicationContextRunner()
+                .withUserConfiguration(UnstartedApplication.class)
+                .withBean("dispatchInstances", String.class, () -> "Own")
+                .withPropertyValues("dispatch.enabled=false")
+                .run(application -> {
+                    ProxyFactory aspect = new ProxyFactory(application.getBean(WorkerInstances.class));
+                    aspect.setProxyTargetClass(true);
+                    assertThat(aspect.getProxy()).isInstanceOf(WorkerInstances.class);
+                    assertThat(application.getBean("dispatchInstances")).isEqualTo("Own");
                 });
     }
 }

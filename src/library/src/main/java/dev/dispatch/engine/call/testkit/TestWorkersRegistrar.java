@@ -50,7 +50,7 @@ public final class TestWorkersRegistrar implements ImportBeanDefinitionRegistrar
             reader.registerBean(ManualClock.class, CLOCK, () -> clock);
             reader.registerBean(ClockBeans.class, "dispatchTestClockBeans", () -> new ClockBeans(clock));
             reader.registerBean(Events.class, "dispatchTestEvents");
-            reader.registerBean(OneInstance.class, "dispatchInstances", () -> new OneInstance(ManualRoster.INSTANCE));
+            reader.registerBean(OneInstance.class, "dispatch.instances", () -> new OneInstance(ManualRoster.INSTANCE));
             reader.registerBean(Rollback.class, "dispatchTestRollback", () -> new Rollback(clock));
             reader.registerBean(
                     WorkersRegistrar.class,
