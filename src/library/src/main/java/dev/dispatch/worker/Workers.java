@@ -136,7 +136,8 @@ public interface Workers<S> {
      * on each change. To await a result, first enlist the worker, then watch it, and on an empty value ask {@link #findEnded}.
      *
      * <p>The watch lasts until it is closed, its listener throws, or this instance stops. It outlives its worker, and any
-     * failover or outage. The listener gets nothing while {@code find} would throw, and then gets the latest value.
+     * failover or outage. The listener gets nothing while {@code find} would throw or this instance rejoins its cluster,
+     * and then gets the latest value. Without a store, a worker is absent while a split cuts off all its copies.
      * Changes usually arrive within a fraction of a second. That takes longer if this instance watches thousands of
      * workers of the kind, or large states.
      *

@@ -101,6 +101,11 @@ public class Gate {
         return freezeCheck.getAsBoolean();
     }
 
+    /** Whether this instance is suspended or merging. Its reads can then miss workers that the other instances have. */
+    public boolean isRejoining() {
+        return isSuspended() || isMerging();
+    }
+
     /** Describes the shortage while there are not {@linkplain #hasEnoughInstances enough instances}. */
     public String shortage() {
         if (isCallerOnly && dataMembers.getAsLong() == 0) {

@@ -104,7 +104,7 @@ final class WatchPoller {
             page.add(name);
             cost += costs.getOrDefault(name, PAGE_COST / 2); // a state that was never read may be large
         }
-        if (page.isEmpty()) {
+        if (page.isEmpty() || client.gate().isRejoining()) {
             busyRosters.remove(key);
             return;
         }
@@ -113,8 +113,9 @@ final class WatchPoller {
             if (failure != null) { // the instance itself reports why it cannot act
                 log.debug("Cannot read the watched workers {}; retrying", page, failure);
             }
+            boolean isValid = failure == null && !client.gate().isRejoining();
             // The next page queues behind the values of this one, or slow listeners would let the pages pile up
-            Executor queue = failure == null && offer(page, found, round) ? listeners : Runnable::run;
+            Executor queue = isValid && offer(page, found, round) ? listeners : Runnable::run;
             queue.execute(() -> poller.execute(() -> readPage(key, names, round)));
         }));
     }

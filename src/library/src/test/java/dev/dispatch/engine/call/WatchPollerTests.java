@@ -10,6 +10,8 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.grid.cluster.Gate;
+import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
@@ -41,6 +43,7 @@ class WatchPollerTests {
 
     private final String kind = UUID.randomUUID().toString();
     private final ReplicatingClient client = mock();
+    private final Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE);
     private final Watches watches = new Watches(kind, client);
     private final Map<String, Integer> sizes = new ConcurrentHashMap<>();
     private final Map<Integer, CompletableFuture<Boolean>> owners = new ConcurrentHashMap<>();
@@ -50,6 +53,7 @@ class WatchPollerTests {
 
     @BeforeEach
     void connect() {
+        when(client.gate()).thenReturn(gate);
         when(client.key(any())).then(call -> (int) call.<String>getArgument(0).charAt(0));
         when(client.queryOnce(anyInt(), any())).then(call -> read(call.getArgument(0), call.getArgument(1)));
         watches.onAdd = new WatchPoller(kind, watches, client)::start;
@@ -112,6 +116,23 @@ class WatchPollerTests {
         owners.clear();
         silent.completeExceptionally(new WorkersUnavailableException("The owner has left", null));
         await().until(() -> seen.equals(List.of(2, 1)));
+    }
+
+    @Test
+    void instanceThatWasFrozenTakesNoWorkerForAbsentUntilItHasRejoined() {
+        CompletableFuture<Boolean> thawed = new CompletableFuture<>();
+        owners.put((int) 'A', thawed);
+        watches.add("Ada", this::record);
+        await().until(() -> !reads.isEmpty());
+
+        AtomicInteger checks = new AtomicInteger();
+        gate.setFreezeCheck(() -> checks.incrementAndGet() > 0);
+        thawed.complete(true);
+        await().until(() -> checks.get() > 3);
+        sizes.put("Ada", 1);
+        gate.setFreezeCheck(() -> false);
+
+        await().untilAsserted(() -> assertThat(seen).containsExactly(1));
     }
 
     @Test
