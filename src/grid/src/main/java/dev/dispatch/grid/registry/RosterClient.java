@@ -1,6 +1,5 @@
 package dev.dispatch.grid.registry;
 
-import dev.dispatch.grid.member.transport.BatchScope;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerLookupResult;
 import dev.dispatch.grid.roster.WorkerOrder;
@@ -12,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -20,15 +18,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.springframework.util.function.SingletonSupplier;
 
 /** Changes and queries the rosters of one kind, either in the cluster or in a unit test. Methods block until they have the answer, unless they return a future. */
 public interface RosterClient {
     int PAGE_SIZE = 1_000;
     Roster.Slice NO_WORKERS = new Roster.Slice(0, 0, List.of());
-
-    /** {@link #workers} reads so many workers of each roster in advance. */
-    int PREFETCH = 4;
 
     Set<Integer> keys();
 
@@ -126,18 +120,9 @@ public interface RosterClient {
         return parts;
     }
 
-    /** All workers, read lazily. One batch of queries reads all small rosters, which would take two round trips each. */
+    /** All workers, read lazily. */
     default Stream<WorkerSnapshot> workers() {
-        var query = new RosterQuery.SelectWorkers(new WorkerQuery("", WorkerOrder.NAME, false, null), PREFETCH);
-        var prefetched = SingletonSupplier.of(() -> BatchScope.call(() ->
-                keys().stream().collect(Collectors.toMap(key -> key, key -> queryOnce(key, query)))));
-        return keys().stream().flatMap(key -> {
-            var answer = Objects.requireNonNull(prefetched.obtain().get(key));
-            Roster.Slice first = answer.exceptionally(failure -> null).join(); // pages() retries, and reports a failure
-            return first != null && first.matching() <= PREFETCH
-                    ? first.workers().stream()
-                    : pages(key).flatMap(List::stream);
-        });
+        return keys().stream().flatMap(new RosterScan(this)::read);
     }
 
     /**

@@ -98,7 +98,7 @@ class RosterClientTests {
     }
 
     @Test
-    void smallRostersAreReadInOneBatch() {
+    void smallRostersAreReadInBatches() {
         enlist(12);
 
         assertThat(scan()).containsExactlyInAnyOrderElementsOf(enlisted);
@@ -115,15 +115,18 @@ class RosterClientTests {
         assertThat(client.blockingQueries).isPositive();
     }
 
-    @Test
-    void firstWorkerCostsFewStates() {
-        enlist(1_700);
+    @ParameterizedTest
+    @ValueSource(ints = {100, 200, 1_700})
+    void scanReadsFewStatesAheadOfItsConsumer(int count) {
+        enlist(count);
         Iterator<String> iterator = scan().iterator();
         assertThat(client.workersRead).isZero();
 
-        assertThat(iterator.next()).isIn(enlisted);
-
-        assertThat(client.workersRead).isLessThan(300);
+        while (iterator.hasNext()) {
+            assertThat(iterator.next()).isIn(enlisted);
+            assertThat(client.workersRead).isLessThan(80);
+            client.workersRead = 0;
+        }
     }
 
     @Test
