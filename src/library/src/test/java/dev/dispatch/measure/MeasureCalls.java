@@ -1,11 +1,11 @@
 package dev.dispatch.measure;
 
-import static dev.dispatch.engine.boot.BacklogApplication.DUE;
-import static dev.dispatch.engine.boot.BacklogApplication.enlist;
+import static dev.dispatch.fixtures.BacklogApplication.DUE;
+import static dev.dispatch.fixtures.BacklogApplication.enlist;
 
-import dev.dispatch.engine.boot.BacklogApplication;
-import dev.dispatch.engine.boot.DeviceApplication;
-import dev.dispatch.testing.FreePorts;
+import dev.dispatch.fixtures.BacklogApplication;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.InstanceBuilder;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -27,12 +27,16 @@ public final class MeasureCalls {
     private MeasureCalls() {}
 
     public static void main(String[] arguments) {
-        try (ConfigurableApplicationContext application = BacklogApplication.start(
-                FreePorts.first(), PostgresqlServer.shared().createDatabase(), "--logging.level.root=error")) {
-            Workers<String> accounts = DeviceApplication.workers(application, "accounts");
+        try (ConfigurableApplicationContext application = new InstanceBuilder(BacklogApplication.class)
+                .apart()
+                .run(
+                        "--database=" + PostgresqlServer.shared().createDatabase(),
+                        "--dispatch.store.type=application",
+                        "--logging.level.root=error")) {
+            Workers<String> accounts = DispatchExtension.workers(application, "accounts");
             enlist(accounts, CUSTOMERS, IDLE);
 
-            enlist(DeviceApplication.workers(application, "imports"), IMPORTS, DUE);
+            enlist(DispatchExtension.workers(application, "imports"), IMPORTS, DUE);
             MeasurePool.pause(3_000);
             System.out.println("Calls while imports hold the connections: " + call(accounts, IDLE, 0));
             MeasurePool.pause(50_000);

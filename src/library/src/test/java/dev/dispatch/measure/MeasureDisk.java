@@ -3,8 +3,8 @@ package dev.dispatch.measure;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.boot.DeviceApplication;
 import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Receiver;
@@ -63,7 +63,7 @@ public final class MeasureDisk {
 
     private MeasureDisk(ConfigurableApplicationContext application) {
         HikariDataSource pool = application.getBean(HikariDataSource.class);
-        accounts = DeviceApplication.workers(application, "accounts");
+        accounts = DispatchExtension.workers(application, "accounts");
         jdbc = JdbcClient.create(pool);
         transaction = new TransactionTemplate(new JdbcTransactionManager(pool));
     }

@@ -1,8 +1,8 @@
 package dev.dispatch.measure;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.boot.DeviceApplication;
 import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Receiver;
@@ -80,7 +80,7 @@ public final class MeasureOldSnapshot {
     }
 
     private MeasureOldSnapshot(ConfigurableApplicationContext application) {
-        accounts = DeviceApplication.workers(application, "accounts");
+        accounts = DispatchExtension.workers(application, "accounts");
         pool = application.getBean(HikariDataSource.class);
         durable = application
                 .getBean(MeterRegistry.class)

@@ -3,8 +3,8 @@ package dev.dispatch.measure;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.boot.DeviceApplication;
 import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Turn;
@@ -178,7 +178,7 @@ public final class MeasurePool {
             long total = 0;
             for (int i = 0; i < kinds.size(); i++) {
                 String steps = arguments[2 * i + 1];
-                total += DeviceApplication.<String>workers(application, kinds.get(i))
+                total += DispatchExtension.<String>workers(application, kinds.get(i))
                         .enlist(IntStream.range(0, Integer.parseInt(arguments[2 * i]))
                                 .boxed()
                                 .collect(Collectors.toMap(number -> "Visit " + number, number -> steps)));

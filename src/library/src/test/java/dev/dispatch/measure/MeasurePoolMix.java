@@ -1,8 +1,8 @@
 package dev.dispatch.measure;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.boot.DeviceApplication;
 import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Receiver;
@@ -210,7 +210,7 @@ public final class MeasurePoolMix {
     }
 
     private static Workers<String> enlist(ApplicationContext application, String kind, int count) {
-        Workers<String> workers = DeviceApplication.workers(application, kind);
+        Workers<String> workers = DispatchExtension.workers(application, kind);
         workers.enlist(IntStream.range(0, count)
                 .boxed()
                 .collect(Collectors.toMap(number -> "Worker " + number, number -> "")));

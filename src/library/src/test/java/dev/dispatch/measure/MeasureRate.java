@@ -1,7 +1,7 @@
 package dev.dispatch.measure;
 
-import dev.dispatch.engine.boot.DeviceApplication;
 import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Worker;
@@ -53,7 +53,7 @@ public final class MeasureRate {
             List<Integer> keys = rosters.keys().stream()
                     .limit(Integer.parseInt(arguments[1]))
                     .toList();
-            DeviceApplication.<String>workers(application, "calls")
+            DispatchExtension.<String>workers(application, "calls")
                     .enlist(IntStream.range(0, 100_000)
                             .mapToObj(number -> "Call " + number)
                             .filter(name -> keys.contains(rosters.key(name)))

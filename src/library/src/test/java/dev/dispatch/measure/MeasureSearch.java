@@ -1,8 +1,8 @@
 package dev.dispatch.measure;
 
-import dev.dispatch.engine.boot.DeviceApplication;
 import dev.dispatch.engine.boot.EngineInternals;
 import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.grid.registry.PageRequest;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.registry.WorkerPager;
@@ -71,7 +71,7 @@ public final class MeasureSearch {
     public static void main(String[] arguments) throws InterruptedException {
         try (ConfigurableApplicationContext application =
                 MeasuredInstance.builder(Application.class, FreePorts.first()).run()) {
-            enlist(DeviceApplication.workers(application, "orders"));
+            enlist(DispatchExtension.workers(application, "orders"));
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(3_000));
             lateness.reset();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5_000));

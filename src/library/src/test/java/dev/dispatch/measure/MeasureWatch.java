@@ -1,7 +1,7 @@
 package dev.dispatch.measure;
 
-import dev.dispatch.engine.boot.DeviceApplication;
 import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.testing.FreePorts;
@@ -80,7 +80,7 @@ public final class MeasureWatch {
 
     private MeasureWatch(ConfigurableApplicationContext application, List<ProcessHandle> processes) {
         this.processes = processes;
-        this.lots = DeviceApplication.workers(application, "lots");
+        this.lots = DispatchExtension.workers(application, "lots");
         this.rosters = EngineInternals.kind(application, "lots").rosters();
         this.ownName = application.getBean(WorkerInstances.class).ownName();
     }

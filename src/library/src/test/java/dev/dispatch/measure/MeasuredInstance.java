@@ -2,6 +2,7 @@ package dev.dispatch.measure;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.fixtures.InstanceBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 
 /** Starts the instances of a measurement, in this process or in others. */
@@ -21,15 +21,7 @@ final class MeasuredInstance {
 
     /** A quiet instance without a web server, in the cluster that begins at this port. */
     static SpringApplicationBuilder builder(Class<?> application, int port) {
-        return new SpringApplicationBuilder(application)
-                .web(WebApplicationType.NONE)
-                .properties(
-                        "spring.config.name=none",
-                        "spring.main.banner-mode=off",
-                        "logging.level.root=warn",
-                        "dispatch.cluster.name=measure-" + port,
-                        "dispatch.cluster.port=" + port,
-                        "dispatch.cluster.members=127.0.0.1:" + port);
+        return new InstanceBuilder(application).inCluster(port).properties("logging.level.root=warn");
     }
 
     /**

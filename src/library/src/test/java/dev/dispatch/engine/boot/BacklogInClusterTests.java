@@ -1,12 +1,14 @@
 package dev.dispatch.engine.boot;
 
-import static dev.dispatch.engine.boot.BacklogApplication.DUE;
+import static dev.dispatch.fixtures.BacklogApplication.DUE;
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.cluster.InstanceSurvey;
-import dev.dispatch.testing.FreePorts;
+import dev.dispatch.fixtures.BacklogApplication;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
@@ -17,24 +19,27 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.context.ConfigurableApplicationContext;
 
 @Slow
 class BacklogInClusterTests {
     private static final String LIMIT = "--dispatch.workers.accounts.limit=2";
 
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     @Test
     void callsAndRecurringJobsPassTurnsThatHoldTheConnections() throws SQLException {
         String database = PostgresqlServer.shared().createDatabase();
-        try (var application = BacklogApplication.start(FreePorts.first(), database);
-                Connection own =
-                        DriverManager.getConnection(database, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
+        var application = start(database);
+        try (Connection own = DriverManager.getConnection(database, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
                 Statement lock = own.createStatement()) {
             lock.execute("SELECT pg_advisory_lock(1)");
-            Workers<String> accounts = DeviceApplication.workers(application, "accounts");
+            Workers<String> accounts = workers(application, "accounts");
             accounts.enlist("Ada", "idle");
             BacklogApplication.enlist(accounts, 100, BacklogApplication.LOCKING);
-            InstanceSurvey survey =
-                    application.getBean(WorkerEngine.class).runningKinds().survey();
+            InstanceSurvey survey = EngineInternals.survey(application);
             await().untilAsserted(() -> assertThat(survey.delays())
                     .anyMatch(delay -> !delay.connections().isEmpty()));
             List<Long> ticks =
@@ -56,25 +61,29 @@ class BacklogInClusterTests {
 
     @Test
     void callsPassABacklogThatEachInstanceReports() {
-        int port = FreePorts.first();
+
         String database = PostgresqlServer.shared().createDatabase();
-        try (var first = BacklogApplication.start(port, database, LIMIT);
-                var second = BacklogApplication.start(port, database, LIMIT)) {
-            Workers<String> accounts = DeviceApplication.workers(first, "accounts");
-            BacklogApplication.enlist(accounts, 4_000, DUE);
-            accounts.enlist("Ada", "idle");
-            accounts.enlist("Bob", DUE);
-            InstanceSurvey survey =
-                    second.getBean(WorkerEngine.class).runningKinds().survey();
-            await().untilAsserted(() -> assertThat(survey.delays())
-                    .hasSize(2)
-                    .allSatisfy(delay -> assertThat(delay.reason()).contains("dispatch.workers.accounts.limit")));
+        var first = start(database, LIMIT);
+        var second = start(database, LIMIT);
+        Workers<String> accounts = workers(first, "accounts");
+        BacklogApplication.enlist(accounts, 4_000, DUE);
+        accounts.enlist("Ada", "idle");
+        accounts.enlist("Bob", DUE);
+        InstanceSurvey survey = EngineInternals.survey(second);
+        await().untilAsserted(() -> assertThat(survey.delays())
+                .hasSize(2)
+                .allSatisfy(delay -> assertThat(delay.reason()).contains("dispatch.workers.accounts.limit")));
 
-            assertThat(accounts.call("Ada", new BacklogApplication.Deposit())).isEqualTo("idle, paid");
-            assertThat(accounts.call("Bob", new BacklogApplication.Deposit())).isEqualTo("due, billed, paid");
+        assertThat(accounts.call("Ada", new BacklogApplication.Deposit())).isEqualTo("idle, paid");
+        assertThat(accounts.call("Bob", new BacklogApplication.Deposit())).isEqualTo("due, billed, paid");
 
-            assertThat(accounts.stream().filter(account -> account.state().equals(DUE)))
-                    .hasSizeGreaterThan(2_000);
-        }
+        assertThat(accounts.stream().filter(account -> account.state().equals(DUE)))
+                .hasSizeGreaterThan(2_000);
+    }
+
+    private ConfigurableApplicationContext start(String database, String... settings) {
+        return dispatch.application(BacklogApplication.class)
+                .properties("database=" + database, "dispatch.store.type=application")
+                .run(settings);
     }
 }

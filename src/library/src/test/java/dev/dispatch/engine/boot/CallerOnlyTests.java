@@ -1,15 +1,19 @@
 package dev.dispatch.engine.boot;
 
-import static dev.dispatch.engine.boot.CounterApplication.countersOf;
-import static dev.dispatch.engine.boot.CounterApplication.transactionsOf;
+import static dev.dispatch.fixtures.CounterApplication.countersOf;
+import static dev.dispatch.fixtures.CounterApplication.transactionsOf;
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.CounterApplication.Add;
-import dev.dispatch.engine.boot.CounterApplication.Counters;
-import dev.dispatch.engine.boot.CounterApplication.Jobs;
 import dev.dispatch.engine.store.membership.Overview;
+import dev.dispatch.fixtures.CounterApplication;
+import dev.dispatch.fixtures.CounterApplication.Add;
+import dev.dispatch.fixtures.CounterApplication.Counters;
+import dev.dispatch.fixtures.CounterApplication.Jobs;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;
@@ -32,8 +36,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.support.GenericApplicationContext;
@@ -46,25 +50,21 @@ class CallerOnlyTests {
     private static final String WORKER = "--spring.profiles.active=jobs";
     private static final String CAUSE = "No instance runs workers";
 
-    private final CounterApplication.Cluster cluster = new CounterApplication.Cluster();
-
-    @AfterEach
-    void stop() {
-        cluster.close();
-    }
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
 
     @ParameterizedTest
     @ValueSource(strings = {"application", "none"})
     void workerProcessesRunAllJobsThroughDeploysOfBothGroups(String type) {
         String store = "--dispatch.store.type=" + type;
-        var oldWeb = cluster.start(WEB, store);
-        var oldWorker = cluster.start(WORKER, store);
+        var oldWeb = CounterApplication.in(dispatch).run(WEB, store);
+        var oldWorker = CounterApplication.in(dispatch).run(WORKER, store);
         await().until(() -> oldWorker.getBean(Jobs.class).ran.size() == 4);
         assertThat(countersOf(oldWeb).call("Counter", new Add(1))).isEqualTo(1);
 
-        var web = cluster.start(WEB, store);
+        var web = CounterApplication.in(dispatch).run(WEB, store);
         oldWeb.close();
-        var worker = cluster.start(WORKER, store);
+        var worker = CounterApplication.in(dispatch).run(WORKER, store);
         oldWorker.close();
         await().until(() -> worker.getBean(Jobs.class).ran.size() == 4);
         assertThat(countersOf(web).call("Counter", new Add(1))).isEqualTo(2);
@@ -78,21 +78,20 @@ class CallerOnlyTests {
                 .isSorted()
                 .isEqualTo(atWeb.names()));
 
-        WorkerEngine engine = worker.getBean(WorkerEngine.class);
-        UUID id = web.getBean(WorkerEngine.class).instances().self().id();
-        assertThat(engine.overview().read().instances())
+        Instances instances = EngineInternals.instances(worker);
+        UUID id = EngineInternals.instances(web).self().id();
+        assertThat(EngineInternals.overview(worker).read().instances())
                 .filteredOn(Overview.ClusterInstance::callerOnly)
                 .extracting(Overview.ClusterInstance::id)
                 .containsExactly(id);
-        assertThatThrownBy(() -> engine.instances()
-                        .control()
-                        .setDrained(engine.instances().find(id).orElseThrow(), false))
+        assertThatThrownBy(
+                        () -> instances.control().setDrained(instances.find(id).orElseThrow(), false))
                 .hasMessageContaining("dispatch.caller-only=true");
     }
 
     @Test
     void rowsWaitAndOtherCallsAreRefusedWhileNoWorkerProcessRuns() {
-        var web = cluster.start(WEB);
+        var web = CounterApplication.in(dispatch).run(WEB);
         Workers<Integer> counters = countersOf(web);
         List<Optional<Integer>> watched = new CopyOnWriteArrayList<>();
         counters.watch("Counter", found -> watched.add(found.map(Status::state)));
@@ -106,7 +105,7 @@ class CallerOnlyTests {
             transactionsOf(web)
                     .executeWithoutResult(status -> counters.onCommit().send("Counter", new Add(1)));
 
-            var worker = cluster.start(WORKER);
+            var worker = CounterApplication.in(dispatch).run(WORKER);
             await().until(() -> counters.find("Counter").map(Status::state).equals(Optional.of(round)));
             await().until(() -> watched.contains(Optional.of(round)));
             worker.close();
@@ -138,9 +137,9 @@ class CallerOnlyTests {
     @Test
     void paymentsThatWereCommittedInTimeWinAgainstDeadlinesThatPassWhileNoWorkerProcessRuns() {
         Consumer<GenericApplicationContext> beans = context -> context.registerBean("orders", Orders.class);
-        var web = cluster.start(beans, WEB);
-        var worker = cluster.start(beans);
-        Workers<Order> orders = DeviceApplication.workers(web, "orders");
+        var web = CounterApplication.in(dispatch).beans(beans).run(WEB);
+        var worker = CounterApplication.in(dispatch).beans(beans).run();
+        Workers<Order> orders = workers(web, "orders");
         Order open = new Order(Instant.now().plus(Duration.ofDays(1)), "open");
         List<String> names =
                 IntStream.range(0, 100).mapToObj(number -> "Order " + number).toList();
@@ -155,7 +154,8 @@ class CallerOnlyTests {
         new JdbcTemplate(web.getBean(DataSource.class))
                 .update("UPDATE dispatch_workers SET next_turn_at = ?, planned_at = ?", deadline, deadline);
 
-        Workers<Order> restarted = DeviceApplication.workers(cluster.start(beans), "orders");
+        Workers<Order> restarted =
+                workers(CounterApplication.in(dispatch).beans(beans).run(), "orders");
 
         await().until(() ->
                 restarted.stream().noneMatch(order -> order.state().status().equals("open")));
@@ -166,8 +166,9 @@ class CallerOnlyTests {
 
     @Test
     void lastWorkerProcessSavesEachCallThatItHasAcknowledgedFromMemory() {
-        Workers<Integer> counters = countersOf(cluster.start(WEB, "--dispatch.store.acknowledge=memory"));
-        var worker = cluster.start();
+        Workers<Integer> counters =
+                countersOf(CounterApplication.in(dispatch).run(WEB, "--dispatch.store.acknowledge=memory"));
+        var worker = CounterApplication.in(dispatch).run();
         Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
         CompletableFuture<Void> calls = CompletableFuture.runAsync(() -> {
             for (int number = 0; number < 100_000; number++) {
@@ -179,6 +180,7 @@ class CallerOnlyTests {
         worker.close();
         assertThatThrownBy(calls::join).hasCauseInstanceOf(WorkersUnavailableException.class);
 
-        assertThat(countersOf(cluster.start()).stream().map(Status::name)).containsAll(acknowledged);
+        assertThat(countersOf(CounterApplication.in(dispatch).run()).stream().map(Status::name))
+                .containsAll(acknowledged);
     }
 }

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.boot;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.anyString;
@@ -7,30 +8,25 @@ import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.spy;
 
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.HookedApplication;
 import dev.dispatch.grid.cluster.LocalInstance;
 import dev.dispatch.grid.cluster.NameClaims;
-import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** The only instance that holds data crashes while another one joins. */
 @Slow
 class CrashDuringJoinTests {
-    private final int port = FreePorts.first();
-    private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
-
-    @AfterEach
-    void stop() {
-        instances.forEach(ConfigurableApplicationContext::close);
-    }
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
 
     /** The step is a method of {@link NameClaims}, or the time after the claim. */
     @ParameterizedTest
@@ -38,26 +34,26 @@ class CrashDuringJoinTests {
     void joiningInstanceTakesOver(String store, String step, @TempDir Path folder) {
         String[] settings = {"--dispatch.store.type=" + store, "--dispatch.store.file=" + folder.resolve("db")};
         ConfigurableApplicationContext old =
-                HookedApplication.of(port, bean -> bean).run(settings);
-        instances.add(old);
+                dispatch.application(HookedApplication.class).run(settings);
+
         counters(old).enlist("Old", 0);
-        HazelcastInstance peer = HookedApplication.engine(old).getBean(HazelcastInstance.class);
+        HazelcastInstance peer = EngineInternals.member(old);
         Runnable crash = peer.getLifecycleService()::terminate;
 
-        ConfigurableApplicationContext heir = HookedApplication.of(port, bean -> {
+        ConfigurableApplicationContext heir = dispatch.application(HookedApplication.class)
+                .beans(HookedApplication.hook(bean -> {
                     if (bean instanceof LocalInstance && step.equals("afterClaim")) {
                         crash.run();
                     }
                     return bean instanceof NameClaims claims ? runningAt(step, crash, claims) : bean;
-                })
+                }))
                 .run(settings);
-        instances.add(heir);
 
         assertThat(peer.getLifecycleService().isRunning()).isFalse();
         assertThat(counters(heir).enlist("Old", 0)).isEqualTo(store.equals("none"));
         counters(heir).enlist("New", 0);
         await().until(() -> counters(heir).find("New").orElseThrow().state() > 0);
-        EngineContext engine = HookedApplication.engine(heir);
+        ApplicationContext engine = EngineInternals.context(heir);
         assertThat(engine.getBean(NameClaims.class).all())
                 .containsOnlyKeys(engine.getBean(LocalInstance.class).name());
     }
@@ -79,6 +75,6 @@ class CrashDuringJoinTests {
     }
 
     private static Workers<Integer> counters(ConfigurableApplicationContext instance) {
-        return DeviceApplication.workers(instance, "counters");
+        return workers(instance, "counters");
     }
 }

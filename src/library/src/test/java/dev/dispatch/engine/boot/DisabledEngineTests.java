@@ -25,7 +25,8 @@ class DisabledEngineTests {
                 .withBean(Service.class)
                 .withPropertyValues("dispatch.enabled=" + value, "dispatch.store.type=application")
                 .run(application -> {
-                    assertThat(application).doesNotHaveBean(WorkerEngine.class).doesNotHaveBean(RouterFunction.class);
+                    assertThat(application).doesNotHaveBean(RouterFunction.class);
+                    assertThat(EngineInternals.hasEngine(application)).isFalse();
                     Workers<String> devices = application.getBean(Service.class).devices();
                     assertThat(List.<ThrowingCallable>of(
                                     () -> devices.enlist("Ada", ""),

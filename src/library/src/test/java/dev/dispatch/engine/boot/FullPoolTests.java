@@ -1,12 +1,15 @@
 package dev.dispatch.engine.boot;
 
-import static dev.dispatch.engine.boot.CounterApplication.countersOf;
-import static dev.dispatch.engine.boot.CounterApplication.transactionsOf;
+import static dev.dispatch.fixtures.CounterApplication.countersOf;
+import static dev.dispatch.fixtures.CounterApplication.transactionsOf;
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.boot.CounterApplication.Add;
+import dev.dispatch.fixtures.CounterApplication;
+import dev.dispatch.fixtures.CounterApplication.Add;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Receiver;
@@ -20,8 +23,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
@@ -48,12 +51,14 @@ class FullPoolTests {
         }
     }
 
-    @AutoClose
-    final CounterApplication.Cluster cluster = new CounterApplication.Cluster();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
 
     @Test
     void callsSucceedIfTheirReceiverNeedsNoConnection() {
-        var instance = cluster.start(beans -> beans.registerBean("accounts", Accounts.class));
+        var instance = CounterApplication.in(dispatch)
+                .beans(beans -> beans.registerBean("accounts", Accounts.class))
+                .run();
         Workers<Long> accounts = accountsOf(instance);
 
         assertThat(failuresOf(instance, 30, number -> accounts.call("Ada", new Deposit("Payment " + number))))
@@ -63,7 +68,7 @@ class FullPoolTests {
 
     @Test
     void oneCallerEndsADeadlockAndLaterOnesAreRefusedBeforeTheySend() {
-        var instance = cluster.start();
+        var instance = CounterApplication.in(dispatch).run();
         Workers<Integer> counters = countersOf(instance);
 
         List<String> failures = failuresOf(instance, 20, number -> counters.call("Counter", new Add(1)));
@@ -80,7 +85,7 @@ class FullPoolTests {
     @ParameterizedTest
     @ValueSource(strings = {"update", "put"})
     void changeThatLeavesItsWorkerNoConnectionIsRefused(String method) {
-        var instance = cluster.start("--dispatch.store.type=none");
+        var instance = CounterApplication.in(dispatch).run("--dispatch.store.type=none");
         Workers<Integer> counters = countersOf(instance);
         HikariDataSource pool = instance.getBean(HikariDataSource.class);
         CompletableFuture<Boolean> workerIsBusy = new CompletableFuture<>();
@@ -116,18 +121,20 @@ class FullPoolTests {
     }
 
     private ApplicationContext startWithWrappedPool() {
-        return cluster.start(beans -> {
-            beans.registerBean("accounts", Accounts.class);
-            beans.registerBean(
-                    "wrapper",
-                    DataSource.class,
-                    () -> new DelegatingDataSource(beans.getBean(HikariDataSource.class)) {},
-                    wrapper -> wrapper.setPrimary(true));
-        });
+        return CounterApplication.in(dispatch)
+                .beans(beans -> {
+                    beans.registerBean("accounts", Accounts.class);
+                    beans.registerBean(
+                            "wrapper",
+                            DataSource.class,
+                            () -> new DelegatingDataSource(beans.getBean(HikariDataSource.class)) {},
+                            wrapper -> wrapper.setPrimary(true));
+                })
+                .run();
     }
 
     private static Workers<Long> accountsOf(ApplicationContext instance) {
-        return DeviceApplication.workers(instance, "accounts");
+        return workers(instance, "accounts");
     }
 
     /** Runs each request in a read-only transaction, all at once. The first requests wait until they hold the whole pool. */

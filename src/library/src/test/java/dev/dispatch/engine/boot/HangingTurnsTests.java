@@ -1,18 +1,17 @@
 package dev.dispatch.engine.boot;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.testing.FreePorts;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
@@ -22,23 +21,22 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.context.ConfigurableApplicationContext;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 
 /** Two instances, whose threads all hang in turns that ignore interrupts. */
 @Slow
 class HangingTurnsTests {
     private static final int THREADS = 8;
 
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final Queue<String> begun = new ConcurrentLinkedQueue<>();
     private final Semaphore answers = new Semaphore(0);
-    private final int port = FreePorts.first();
-    private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
 
-    @ImportAutoConfiguration(WorkersAutoConfiguration.class)
+    @Import(EngineInternals.EngineOnly.class)
     static class Application {
         @Bean
         Worker<String> jobs(HangingTurnsTests test) {
@@ -53,28 +51,19 @@ class HangingTurnsTests {
     }
 
     private void start() {
-        instances.add(new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
-                .registerShutdownHook(false)
-                .initializers(context -> context.getBeanFactory().registerSingleton("test", this))
-                .properties(
-                        "spring.config.name=none",
-                        "spring.lifecycle.timeout-per-shutdown-phase=1s",
-                        "dispatch.workers.jobs.limit=" + THREADS / 2,
-                        "dispatch.cluster.name=hanging-" + port,
-                        "dispatch.cluster.port=" + port,
-                        "dispatch.cluster.members=127.0.0.1:%d,127.0.0.1:%d".formatted(port, port + 1))
-                .run());
+        dispatch.application(Application.class)
+                .singleton("test", this)
+                .run(
+                        "--spring.lifecycle.timeout-per-shutdown-phase=1s",
+                        "--dispatch.workers.jobs.limit=" + THREADS / 2);
     }
 
     private Workers<String> jobs() {
-        return DeviceApplication.workers(instances.get(0), "jobs");
+        return workers(dispatch.instance(0), "jobs");
     }
 
     private Stream<WorkerEntry> entries() {
-        var rosters = Objects.requireNonNull(
-                        instances.get(0).getBean(WorkerEngine.class).kinds().get("jobs"))
-                .rosters();
+        var rosters = EngineInternals.kind(dispatch.instance(0), "jobs").rosters();
         return rosters.keys().stream()
                 .flatMap(rosters::pages)
                 .flatMap(List::stream)
@@ -99,9 +88,8 @@ class HangingTurnsTests {
     }
 
     @AfterEach
-    void stop() {
+    void endTurns() {
         answers.release(1_000);
-        instances.forEach(ConfigurableApplicationContext::close);
     }
 
     @Test
@@ -121,7 +109,7 @@ class HangingTurnsTests {
 
     @Test
     void gracefulStopDoesNotCountAsACrash() {
-        instances.get(1).close();
+        dispatch.instance(1).close();
 
         answers.release(1_000);
 

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.store.membership.Overview;
-import dev.dispatch.testing.FreePorts;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -16,13 +15,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.actuate.endpoint.HealthDescriptor;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.boot.health.contributor.Status;
@@ -49,20 +47,15 @@ class HealthTests {
         }
     }
 
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     @TempDir
     Path folder;
 
     private ConfigurableApplicationContext start(String... arguments) {
-        int port = FreePorts.first();
-        return new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
-                .registerShutdownHook(false)
-                .properties(
-                        "spring.config.name=none",
-                        "spring.jmx.enabled=true",
-                        "management.endpoint.health.show-details=always",
-                        "dispatch.cluster.name=health-" + port,
-                        "dispatch.cluster.port=" + port)
+        return dispatch.application(Application.class)
+                .properties("spring.jmx.enabled=true", "management.endpoint.health.show-details=always")
                 .run(arguments);
     }
 
@@ -85,67 +78,60 @@ class HealthTests {
 
     @Test
     void lateKindIsAtRiskAndTheApplicationStaysUp() {
-        try (var application = start("--dispatch.workers.mails.limit=1")) {
-            assertThat(at(application, "/status")).isEqualTo("UP");
+        var application = start("--dispatch.workers.mails.limit=1");
+        assertThat(at(application, "/status")).isEqualTo("UP");
 
-            DeviceApplication.<String>workers(application, "mails").enlist(Map.of("Ada", "", "Bob", ""));
+        DispatchExtension.<String>workers(application, "mails").enlist(Map.of("Ada", "", "Bob", ""));
 
-            await().until(() -> at(application, "/status").equals("AT_RISK"));
-            assertThat(at(application, "/details/kinds/mails/status")).isEqualTo("AT_RISK");
-            assertThat(at(application, "/details/cluster/status")).isEqualTo("UP");
-            assertProbesPass(application);
-            application.getBean(Application.class).answer.complete("");
-        }
+        await().until(() -> at(application, "/status").equals("AT_RISK"));
+        assertThat(at(application, "/details/kinds/mails/status")).isEqualTo("AT_RISK");
+        assertThat(at(application, "/details/cluster/status")).isEqualTo("UP");
+        assertProbesPass(application);
+        application.getBean(Application.class).answer.complete("");
     }
 
     @Test
     void storeThatRejectsAWorkerIsAtRiskAndTheApplicationStaysUp() {
         Path file = folder.resolve("workers.db");
-        try (var application = start("--dispatch.store.type=sqlite", "--dispatch.store.file=" + file)) {
-            application.getBean(Application.class).answer.complete("");
-            assertThat(at(application, "/details/store/status")).isEqualTo("UP");
-            new JdbcTemplate(new DriverManagerDataSource("jdbc:sqlite:" + file))
-                    .execute(
-                            "CREATE TRIGGER refuse BEFORE INSERT ON dispatch_workers BEGIN SELECT RAISE(ABORT, 'no'); END");
+        var application = start("--dispatch.store.type=sqlite", "--dispatch.store.file=" + file);
+        application.getBean(Application.class).answer.complete("");
+        assertThat(at(application, "/details/store/status")).isEqualTo("UP");
+        new JdbcTemplate(new DriverManagerDataSource("jdbc:sqlite:" + file))
+                .execute(
+                        "CREATE TRIGGER refuse BEFORE INSERT ON dispatch_workers BEGIN SELECT RAISE(ABORT, 'no'); END");
 
-            assertThatThrownBy(() -> DeviceApplication.<String>workers(application, "mails")
-                            .enlist("Ada", ""))
-                    .isInstanceOf(WorkersUnavailableException.class);
+        assertThatThrownBy(() ->
+                        DispatchExtension.<String>workers(application, "mails").enlist("Ada", ""))
+                .isInstanceOf(WorkersUnavailableException.class);
 
-            await().until(() -> at(application, "/details/store/status").equals("AT_RISK"));
-            assertThat(at(application, "/status")).isEqualTo("AT_RISK");
-            assertProbesPass(application);
-        }
+        await().until(() -> at(application, "/details/store/status").equals("AT_RISK"));
+        assertThat(at(application, "/status")).isEqualTo("AT_RISK");
+        assertProbesPass(application);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "sqlite"})
     @ExtendWith(OutputCaptureExtension.class)
     void tooFewInstancesAreAtRiskAndOnlyAnEndedMemberIsDown(String store, CapturedOutput log) {
-        try (var application = start(
+        var application = start(
                 "--dispatch.store.type=" + store,
                 "--dispatch.store.file=" + folder.resolve("workers.db"),
                 "--dispatch.cluster.minimum-instances=2",
-                "--logging.level.dev.dispatch.worker=warn")) {
-            String reason = "Fewer than 2 instances are active";
-            await().until(() -> at(application, "/status").equals("AT_RISK"));
-            assertThat(at(application, "/details/cluster/trouble")).isEqualTo(reason);
-            await().untilAsserted(() -> assertThat(log).containsOnlyOnce(reason));
-            Overview.View console =
-                    application.getBean(WorkerEngine.class).overview().read();
-            assertThat(console.warning()).isEqualTo(reason);
-            assertThat(console.instances())
-                    .extracting(Overview.ClusterInstance::trouble)
-                    .containsExactly(reason);
-            assertProbesPass(application);
+                "--logging.level.dev.dispatch.worker=warn");
+        String reason = "Fewer than 2 instances are active";
+        await().until(() -> at(application, "/status").equals("AT_RISK"));
+        assertThat(at(application, "/details/cluster/trouble")).isEqualTo(reason);
+        await().untilAsserted(() -> assertThat(log).containsOnlyOnce(reason));
+        Overview.View console = EngineInternals.overview(application).read();
+        assertThat(console.warning()).isEqualTo(reason);
+        assertThat(console.instances())
+                .extracting(Overview.ClusterInstance::trouble)
+                .containsExactly(reason);
+        assertProbesPass(application);
 
-            UnstartedApplication.engine(application)
-                    .getBean(HazelcastInstance.class)
-                    .getLifecycleService()
-                    .terminate();
+        EngineInternals.crash(application);
 
-            await().until(() -> at(application, "/status").equals("DOWN"));
-        }
+        await().until(() -> at(application, "/status").equals("DOWN"));
     }
 
     @ParameterizedTest
@@ -156,10 +142,9 @@ class HealthTests {
         "dispatch.enabled=false, 0"
     })
     void settingsSwitchTheIndicatorOff(String setting, int indicators) {
-        try (var application = UnstartedApplication.builder().run("--" + setting)) {
-            assertThat(application.getBeansOfType(DispatchHealthIndicator.class).values())
-                    .hasSize(indicators)
-                    .allMatch(each -> Status.UNKNOWN.equals(each.health().getStatus()));
-        }
+        var application = UnstartedApplication.in(dispatch).run("--" + setting);
+        assertThat(EngineInternals.healthIndicators(application))
+                .hasSize(indicators)
+                .allMatch(each -> Status.UNKNOWN.equals(each.health().getStatus()));
     }
 }

@@ -3,8 +3,13 @@ package dev.dispatch.engine.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ScriptedJobs;
 import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.testing.Slow;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,6 +19,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 /** An application with an invalid setting is refused in one line, with or without Bean Validation. */
 @ExtendWith(OutputCaptureExtension.class)
 class InvalidSettingsTests {
+
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             dispatch.cluster.backups=7                      | must be less than or equal to 6
@@ -38,7 +47,7 @@ class InvalidSettingsTests {
             dispatch.workers.devices.keep-ended=-1ms        | must not be negative
             """)
     void refusalNamesPropertyValueAndWhatIsAllowed(String setting, String allowed, CapturedOutput output) {
-        assertThatThrownBy(() -> UnstartedApplication.builder().run("--" + setting))
+        assertThatThrownBy(() -> UnstartedApplication.in(dispatch).run("--" + setting))
                 .rootCause()
                 .isInstanceOf(StartRefusedException.class);
 
@@ -48,11 +57,22 @@ class InvalidSettingsTests {
     @ParameterizedTest
     @ValueSource(strings = {"dispatch.password", "dispatch.store.url"})
     void secretsAreNotPrinted(String setting, CapturedOutput output) {
-        assertThatThrownBy(() -> UnstartedApplication.builder().run("--" + setting + "=sesame"))
+        assertThatThrownBy(() -> UnstartedApplication.in(dispatch).run("--" + setting + "=sesame"))
                 .hasStackTraceContaining(setting + "=***: must ")
                 .satisfies(failure -> assertThat(failure).rootCause().hasMessageNotContaining("sesame"));
 
         assertThat(output.getAll()).doesNotContain("sesame");
+    }
+
+    @Test
+    @Slow
+    void wrongSettingsOfAKindAreRefused() {
+        ScriptedJobs script = new ScriptedJobs();
+        assertThatThrownBy(() -> script.in(dispatch).run("--dispatch.workers.jobs.limit=-1"))
+                .hasRootCauseMessage("dispatch.workers.jobs.limit=-1: must be positive");
+        assertThatThrownBy(() -> script.in(dispatch).run("--dispatch.workers.jobs.timout=5s"))
+                .rootCause()
+                .hasMessageContaining("dispatch.workers.jobs.timout");
     }
 
     private static void assertRefused(String output, String line) {

@@ -5,29 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.hazelcast.core.DistributedObject;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.HookedApplication;
 import dev.dispatch.grid.member.HazelcastInternals;
 import dev.dispatch.grid.member.MigrationPacer;
-import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Slow;
 import java.time.InstantSource;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** What keeps turns punctual while rosters move to a new instance. */
 @Slow
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JoinPreparationTests {
-    private final ConfigurableApplicationContext application =
-            HookedApplication.of(FreePorts.first(), bean -> bean).run("--dispatch.store.type=none");
-    private final HazelcastInstance member =
-            HookedApplication.engine(application).getBean(HazelcastInstance.class);
 
-    @AfterAll
-    void stop() {
-        application.close();
-    }
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
+    private final ConfigurableApplicationContext application =
+            dispatch.application(HookedApplication.class).run("--dispatch.store.type=none");
+    private final HazelcastInstance member = EngineInternals.member(application);
 
     @Test
     void applicationPacesItsMigrations() {

@@ -1,29 +1,30 @@
 package dev.dispatch.engine.boot;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.Wallets.Deposit;
-import dev.dispatch.engine.boot.Wallets.Wallet;
-import dev.dispatch.testing.FreePorts;
+import dev.dispatch.fixtures.DeviceApplication;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.TestDatabase;
+import dev.dispatch.fixtures.Wallets;
+import dev.dispatch.fixtures.Wallets.Deposit;
+import dev.dispatch.fixtures.Wallets.Wallet;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.MediaType;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
 import org.springframework.test.web.servlet.assertj.MvcTestResult;
 import org.springframework.web.context.WebApplicationContext;
@@ -35,17 +36,11 @@ class KindPauseInClusterTests {
     private static final List<String> NAMES =
             IntStream.range(0, 20).mapToObj(number -> "wallet" + number).toList();
 
-    private final int port = FreePorts.first();
-    private final DataSource database =
-            new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
-    private final JdbcTemplate jdbc = new JdbcTemplate(database);
-    private final List<ConfigurableApplicationContext> started = new ArrayList<>();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
 
-    @AfterEach
-    void stop() {
-        started.forEach(ConfigurableApplicationContext::close);
-        jdbc.execute("DROP ALL OBJECTS");
-    }
+    private final DataSource database = TestDatabase.connect(dispatch.memoryDatabase());
+    private final JdbcTemplate jdbc = new JdbcTemplate(database);
 
     @Test
     void pauseReachesEachInstanceAndOutlivesADeployWithoutAStore() {
@@ -95,7 +90,7 @@ class KindPauseInClusterTests {
     @Test
     void pausedJobsWait() {
         ConfigurableApplicationContext instance = start("none");
-        Workers<?> jobs = DeviceApplication.workers(instance, "recurring");
+        Workers<?> jobs = workers(instance, "recurring");
         Counter runs = instance.getBean(MeterRegistry.class)
                 .get("dispatch.recurring.skipped")
                 .counter();
@@ -141,19 +136,13 @@ class KindPauseInClusterTests {
     }
 
     private ConfigurableApplicationContext start(String store) {
-        ConfigurableApplicationContext instance = DeviceApplication.builder(port)
-                .initializers(context -> context.getBeanFactory().registerSingleton("database", database))
-                .run(
-                        Wallets.ARGUMENT,
-                        "--dispatch.web.role=*",
-                        "--dispatch.store.type=" + store,
-                        "--dispatch.cluster.members=127.0.0.1:%d,127.0.0.1:%d".formatted(port, port + 1));
-        started.add(instance);
-        return instance;
+        return DeviceApplication.in(dispatch)
+                .singleton("database", database)
+                .run(Wallets.ARGUMENT, "--dispatch.web.role=*", "--dispatch.store.type=" + store);
     }
 
     private static Workers<Wallet> wallets(ConfigurableApplicationContext instance) {
-        return DeviceApplication.workers(instance, "wallets");
+        return workers(instance, "wallets");
     }
 
     private static MvcTestResult post(ConfigurableApplicationContext instance, String path, String user, String body) {

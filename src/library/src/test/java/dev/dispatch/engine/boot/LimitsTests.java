@@ -1,12 +1,18 @@
 package dev.dispatch.engine.boot;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
+import static dev.dispatch.fixtures.ScriptedJobs.awaitState;
+import static dev.dispatch.fixtures.ScriptedJobs.jobsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.testing.FreePorts;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ScriptedJobs;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.Workers;
 import java.sql.Connection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,20 +23,20 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** An application with a pool of ten connections and three kinds, each with more due turns than it may take. */
+/** Kinds that have more due turns than they may take. */
 @Slow
 @ExtendWith(OutputCaptureExtension.class)
 class LimitsTests {
-    @ImportAutoConfiguration(WorkersAutoConfiguration.class)
+    /** Has a pool of ten connections, and three kinds. */
+    @Import(EngineInternals.EngineOnly.class)
     static class Application {
         final CompletableFuture<Boolean> end = new CompletableFuture<>();
         final AtomicInteger calls = new AtomicInteger();
@@ -38,9 +44,7 @@ class LimitsTests {
 
         @Bean
         HikariDataSource dataSource() {
-            HikariDataSource pool = new HikariDataSource();
-            pool.setJdbcUrl("jdbc:h2:mem:");
-            return pool;
+            return TestDatabase.newPool("jdbc:h2:mem:");
         }
 
         @Bean
@@ -59,38 +63,43 @@ class LimitsTests {
         }
     }
 
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     @Test
     void eachKindStopsAtItsOwnLimitWhichTheLogNames(CapturedOutput output) {
-        int port = FreePorts.first();
-        try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
-                .registerShutdownHook(false)
-                .properties(
-                        "spring.config.name=none",
-                        "logging.level.dev.dispatch.worker=warn",
-                        "dispatch.cluster.name=limits-" + port,
-                        "dispatch.cluster.port=" + port,
-                        "dispatch.cluster.members=127.0.0.1:" + port,
-                        "dispatch.workers.mails.rate=0.001")
-                .run()) {
-            Application application = context.getBean(Application.class);
-            JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
-            jdbc.execute("SELECT 1");
-            Map<String, String> workers = IntStream.range(0, 300)
-                    .boxed()
-                    .collect(Collectors.toMap(number -> "Visit " + number, number -> ""));
-            Stream.of("queries", "calls", "mails")
-                    .forEach(kind ->
-                            DeviceApplication.<String>workers(context, kind).enlist(workers));
 
-            await().untilAsserted(() -> assertThat(output.getAll())
-                    .containsPattern("queries are .* late: they share the 10 connections of the pool 'dataSource'")
-                    .containsPattern("calls are .* late: 256 run at once")
-                    .containsPattern("mails are .* late: .* dispatch.workers.mails.rate"));
+        ConfigurableApplicationContext context = dispatch.application(Application.class)
+                .run("--logging.level.dev.dispatch.worker=warn", "--dispatch.workers.mails.rate=0.001");
+        Application application = context.getBean(Application.class);
+        JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+        jdbc.execute("SELECT 1");
+        Map<String, String> workers =
+                IntStream.range(0, 300).boxed().collect(Collectors.toMap(number -> "Visit " + number, number -> ""));
+        Stream.of("queries", "calls", "mails")
+                .forEach(
+                        kind -> DispatchExtension.<String>workers(context, kind).enlist(workers));
 
-            assertThat(jdbc.queryForObject("SELECT 1", Integer.class)).isOne();
-            await().until(() -> application.calls.get() == 256 && application.mails.get() == 1);
-            application.end.complete(true);
-        }
+        await().untilAsserted(() -> assertThat(output.getAll())
+                .containsPattern("queries are .* late: they share the 10 connections of the pool 'dataSource'")
+                .containsPattern("calls are .* late: 256 run at once")
+                .containsPattern("mails are .* late: .* dispatch.workers.mails.rate"));
+
+        assertThat(jdbc.queryForObject("SELECT 1", Integer.class)).isOne();
+        await().until(() -> application.calls.get() == 256 && application.mails.get() == 1);
+        application.end.complete(true);
+    }
+
+    @Test
+    void logNamesTheLimitThatMakesTurnsLate(CapturedOutput log) {
+        ScriptedJobs script = new ScriptedJobs();
+        Workers<String> jobs = jobsOf(script.in(dispatch).run("--dispatch.workers.jobs.limit=1"));
+        jobs.enlist("Ada", "ignores interrupts");
+        await().until(() -> script.begun.contains("Ada"));
+        jobs.enlist("Bob", "works");
+        await().untilAsserted(() -> assertThat(log).contains("dispatch.workers.jobs.limit can allow more"));
+        assertThat(script.begun).containsExactly("Ada");
+        script.release.release();
+        awaitState(jobs, "Bob", "done");
     }
 }

@@ -1,11 +1,13 @@
 package dev.dispatch.engine.boot;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.cluster.BatchingRosters;
-import dev.dispatch.testing.FreePorts;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.MessageFailedException;
 import dev.dispatch.worker.Receiver;
@@ -27,13 +29,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -46,13 +46,11 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -140,7 +138,7 @@ class MessagesInClusterTests {
         }
     }
 
-    @ImportAutoConfiguration(WorkersAutoConfiguration.class)
+    @Import(EngineInternals.EngineOnly.class)
     static class Application {
         @Bean
         ObservationRegistry observations(Tracer tracer) {
@@ -150,8 +148,9 @@ class MessagesInClusterTests {
         }
     }
 
-    private final int port = FreePorts.first();
-    private final List<ConfigurableApplicationContext> started = new ArrayList<>();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Semaphore blocked = new Semaphore(0);
     private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
@@ -168,27 +167,23 @@ class MessagesInClusterTests {
     private final Set<String> initialized = ConcurrentHashMap.newKeySet();
     private volatile boolean isAway;
 
-    private final DataSource database =
-            new DelegatingDataSource(
-                    new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1")) {
-                @Override
-                public Connection getConnection() throws SQLException {
-                    if (isAway) {
-                        throw new SQLTransientConnectionException("Connection refused");
-                    }
-                    return super.getConnection();
-                }
-            };
+    private final DataSource database = new DelegatingDataSource(TestDatabase.connect(dispatch.memoryDatabase())) {
+        @Override
+        public Connection getConnection() throws SQLException {
+            if (isAway) {
+                throw new SQLTransientConnectionException("Connection refused");
+            }
+            return super.getConnection();
+        }
+    };
 
     private final JdbcTemplate jdbc = new JdbcTemplate(database);
 
     @AfterEach
-    void stop() {
+    void unblock() {
         isAway = false;
         unblocked.complete(true);
         threads.shutdownNow();
-        started.forEach(ConfigurableApplicationContext::close);
-        jdbc.execute("DROP ALL OBJECTS");
     }
 
     @Test
@@ -362,7 +357,7 @@ class MessagesInClusterTests {
 
     private void assertCallsReachBothOwners(ConfigurableApplicationContext caller) {
         Workers<String> texts = texts(caller);
-        for (var owner : caller.getBean(WorkerEngine.class).instances().all()) {
+        for (var owner : EngineInternals.instances(caller).all()) {
             String name = namesAt(caller, owner.name(), "Called").findFirst().orElseThrow();
             new TransactionTemplate(new DataSourceTransactionManager(database))
                     .executeWithoutResult(status -> texts.onCommit().send(name, new Append("a")));
@@ -421,7 +416,7 @@ class MessagesInClusterTests {
     private static void sendAndCrash(ConfigurableApplicationContext sender, ConfigurableApplicationContext victim) {
         List.of("e", "f", "g")
                 .forEach(text -> NAMES.forEach(name -> texts(sender).send(name, new Append(text))));
-        StartAndStopTests.member(victim).getLifecycleService().terminate();
+        EngineInternals.crash(victim);
     }
 
     private static void awaitTextsAndCopies(ConfigurableApplicationContext instance, String state) {
@@ -444,31 +439,27 @@ class MessagesInClusterTests {
     }
 
     private static Stream<String> namesAt(ConfigurableApplicationContext instance, String owner, String prefix) {
-        BatchingRosters rosters =
-                instance.getBean(WorkerEngine.class).runningKinds().rosters("texts");
+        BatchingRosters rosters = EngineInternals.rosters(instance, "texts");
         return IntStream.range(0, 1_000)
                 .mapToObj(number -> prefix + number)
                 .filter(name -> rosters.ownerName(rosters.key(name)).equals(owner));
     }
 
     private static void awaitBalance(ConfigurableApplicationContext instance) {
-        BatchingRosters rosters =
-                instance.getBean(WorkerEngine.class).runningKinds().rosters("texts");
+        BatchingRosters rosters = EngineInternals.rosters(instance, "texts");
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> Math.abs(2 * rosters.own().size() - rosters.all().size()) <= 1
-                        && StartAndStopTests.member(instance)
+                        && EngineInternals.member(instance)
                                 .getPartitionService()
                                 .isClusterSafe());
     }
 
     /** The instance "old" runs the first version. */
     private ConfigurableApplicationContext start(String name, String... settings) {
-        ConfigurableApplicationContext instance = new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
-                .registerShutdownHook(false)
-                .initializers((GenericApplicationContext context) -> {
-                    context.getBeanFactory().registerSingleton("database", database);
-                    context.getBeanFactory().registerSingleton("tracer", tracer);
+        return dispatch.application(Application.class)
+                .singleton("database", database)
+                .singleton("tracer", tracer)
+                .beans(context -> {
                     context.registerBean("copies", FirstVersion.class, () -> new FirstVersion(context));
                     if (name.equals("old")) {
                         context.registerBean("texts", FirstVersion.class, () -> new FirstVersion(context));
@@ -476,23 +467,15 @@ class MessagesInClusterTests {
                         context.registerBean("texts", SecondVersion.class, () -> new SecondVersion(context));
                     }
                 })
-                .properties(
-                        "spring.config.name=none",
-                        "dispatch.instance-name=" + name,
-                        "dispatch.cluster.name=messages-" + port,
-                        "dispatch.cluster.port=" + port,
-                        "dispatch.cluster.members=127.0.0.1:%d,127.0.0.1:%d".formatted(port, port + 1),
-                        "dispatch.workers.copies.max-messages=2")
+                .properties("dispatch.instance-name=" + name, "dispatch.workers.copies.max-messages=2")
                 .run(settings);
-        started.add(instance);
-        return instance;
     }
 
     private static Workers<String> texts(ApplicationContext instance) {
-        return DeviceApplication.workers(instance, "texts");
+        return workers(instance, "texts");
     }
 
     private static Workers<String> copies(ApplicationContext instance) {
-        return DeviceApplication.workers(instance, "copies");
+        return workers(instance, "copies");
     }
 }

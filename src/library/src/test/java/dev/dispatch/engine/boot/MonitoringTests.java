@@ -1,12 +1,15 @@
 package dev.dispatch.engine.boot;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.DeviceApplication.Device;
-import dev.dispatch.engine.boot.Wallets.Deposit;
-import dev.dispatch.engine.boot.Wallets.Wallet;
-import dev.dispatch.testing.FreePorts;
+import dev.dispatch.fixtures.DeviceApplication;
+import dev.dispatch.fixtures.DeviceApplication.Device;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.Wallets;
+import dev.dispatch.fixtures.Wallets.Deposit;
+import dev.dispatch.fixtures.Wallets.Wallet;
 import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.PrometheusQueries;
@@ -15,11 +18,10 @@ import dev.dispatch.worker.Workers;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -34,16 +36,13 @@ class MonitoringTests {
             "metrics_path", "/shop/mvc/actuator/prometheus",
             "basic_auth", Map.of("username", "user", "password", "secret"));
 
-    private final int clusterPort = FreePorts.first();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final PostgresqlServer database = PostgresqlServer.separate();
-    private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
 
-    MonitoringTests() throws IOException {}
-
-    @AfterEach
-    void stop() {
-        instances.forEach(ConfigurableApplicationContext::close);
-        database.delete();
+    MonitoringTests() throws IOException {
+        dispatch.closeLater(database::delete);
     }
 
     @Test
@@ -52,7 +51,8 @@ class MonitoringTests {
         // The job gives up before the first scrape, so Prometheus never sees its counter rise
         await().until(() -> meters.get("dispatch.recurring.skipped").counter().count() > 0);
         start();
-        List<Integer> ports = instances.stream().map(DeviceApplication::port).toList();
+        List<Integer> ports =
+                dispatch.instances().stream().map(DeviceApplication::port).toList();
 
         try (PrometheusServer prometheus = new PrometheusServer(folder, RULES, JOB, ports)) {
             prometheus.awaitData("sum(up) == 2");
@@ -68,13 +68,13 @@ class MonitoringTests {
     }
 
     private void failTurnsAndMessages(PrometheusServer prometheus) {
-        Workers<Device> devices = DeviceApplication.workers(instances.get(0), "devices");
+        Workers<Device> devices = workers(dispatch.instance(0), "devices");
         // One by one, because a batch would spread the first turns over ten minutes
         devices.enlist("Printer", new Device("printer", 0));
         devices.enlist("Scanner", new Device("", 0));
         prometheus.awaitData("ALERTS{alertname='WorkersFailing', kind='devices'}");
 
-        Workers<Wallet> wallets = DeviceApplication.workers(instances.get(1), "wallets");
+        Workers<Wallet> wallets = workers(dispatch.instance(1), "wallets");
         wallets.call("Ada", new Deposit("good", 1));
         wallets.send("Ada", new Deposit("flaky", 1));
         prometheus.awaitAlert("MessagesFailing");
@@ -83,7 +83,7 @@ class MonitoringTests {
         assertThatThrownBy(() -> wallets.call("Eve", new Deposit("flaky", 1))).hasMessageContaining("is busy");
         prometheus.awaitAlert("CallsFailing");
 
-        instances.forEach(instance -> instance.getBean(Wallets.class).isOpen = false);
+        dispatch.instances().forEach(instance -> instance.getBean(Wallets.class).isOpen = false);
         wallets.send("Bob", new Deposit("rejected", 1));
         wallets.enlist("Cid", Wallet.RENEWING);
         prometheus.awaitAlert("DeadLetters");
@@ -103,14 +103,12 @@ class MonitoringTests {
     }
 
     private ConfigurableApplicationContext start() {
-        ConfigurableApplicationContext instance = DeviceApplication.builder(clusterPort)
+        return DeviceApplication.in(dispatch)
                 .run(
                         Wallets.ARGUMENT,
                         "--management.endpoints.web.exposure.include=prometheus",
                         "--dispatch.store.url=" + database.url("postgres"),
                         "--dispatch.store.username=" + PostgresqlServer.USER,
                         "--dispatch.store.password=" + PostgresqlServer.PASSWORD);
-        instances.add(instance);
-        return instance;
     }
 }

@@ -1,11 +1,15 @@
 package dev.dispatch.engine.boot;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.cluster.BatchingRosters;
+import dev.dispatch.fixtures.DeviceApplication;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.InstanceBuilder;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.Browser;
-import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.NeedsBrowser;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Schedule;
@@ -16,11 +20,9 @@ import dev.dispatch.worker.Workers;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,19 +30,15 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.ApplicationRunner;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.http.MediaType;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.context.WebApplicationContext;
@@ -54,11 +52,12 @@ class NewKindTests {
     private static final Map<String, String> MAILS =
             IntStream.range(0, 40).boxed().collect(Collectors.toMap(number -> "mail" + number, number -> "draft"));
 
-    private final int port = FreePorts.first();
-    private final DataSource database =
-            new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
+    private final DataSource database = TestDatabase.connect(dispatch.memoryDatabase());
     private final JdbcTemplate jdbc = new JdbcTemplate(database);
-    private final List<ConfigurableApplicationContext> started = new ArrayList<>();
+
     private final Queue<String> sent = new ConcurrentLinkedQueue<>();
 
     @EnableAutoConfiguration
@@ -75,12 +74,6 @@ class NewKindTests {
         public Schedule schedule(String state) {
             return Schedule.once();
         }
-    }
-
-    @AfterEach
-    void stop() {
-        started.forEach(ConfigurableApplicationContext::close);
-        jdbc.execute("DROP ALL OBJECTS");
     }
 
     @Test
@@ -156,10 +149,7 @@ class NewKindTests {
             }
         };
         ConfigurableApplicationContext old = start(
-                DeviceApplication.builder(port)
-                        .initializers(context -> context.getBeanFactory().registerSingleton("slow", slow)),
-                STORE,
-                "--dispatch.store.data-source=slow");
+                DeviceApplication.in(dispatch).singleton("slow", slow), STORE, "--dispatch.store.data-source=slow");
         isSlow.set(true);
         AtomicBoolean hasRun = new AtomicBoolean();
 
@@ -214,12 +204,12 @@ class NewKindTests {
         startOld(STORE, "--dispatch.instance-name=second");
         ConfigurableApplicationContext next = startNew(mails -> mails.enlist(MAILS), STORE);
         await().until(() -> !sent.isEmpty()
-                && StartAndStopTests.member(next).getPartitionService().isClusterSafe());
+                && EngineInternals.member(next).getPartitionService().isClusterSafe());
         BatchingRosters atOld = mailRosters(old);
 
         MAILS.keySet().forEach(mails(next)::terminate);
         mails(next).enlist(Map.of("last", "draft"));
-        StartAndStopTests.member(next).getLifecycleService().terminate();
+        EngineInternals.crash(next);
 
         await().until(() -> !atOld.isServed());
         assertThat(living()).containsExactly("last");
@@ -247,11 +237,11 @@ class NewKindTests {
 
     /** Waits until the new instance has taken the turns of its half, and returns the workers of the old one. */
     private List<String> awaitShare(ConfigurableApplicationContext next) {
-        await().until(() -> next.getBean(WorkerEngine.class).overview().read().instances().stream()
+        await().until(() -> EngineInternals.overview(next).read().instances().stream()
                                 .filter(instance -> instance.share() > 0.49)
                                 .count()
                         == 2
-                && StartAndStopTests.member(next).getPartitionService().isClusterSafe());
+                && EngineInternals.member(next).getPartitionService().isClusterSafe());
         await().until(() ->
                 mails(next).stream().allMatch(mail -> mail.instance().equals("old") || sent.contains(mail.name())));
         return mails(next).stream()
@@ -261,12 +251,12 @@ class NewKindTests {
     }
 
     private ConfigurableApplicationContext startOld(String... settings) {
-        return start(DeviceApplication.builder(port).properties("dispatch.instance-name=old"), settings);
+        return start(DeviceApplication.in(dispatch).properties("dispatch.instance-name=old"), settings);
     }
 
     private ConfigurableApplicationContext startNew(Consumer<Workers<String>> runner, String... settings) {
         return start(
-                DeviceApplication.builder(port).initializers((GenericApplicationContext context) -> {
+                DeviceApplication.in(dispatch).beans(context -> {
                     context.registerBean("mails", MailWorker.class, MailWorker::new);
                     context.registerBean(ApplicationRunner.class, () -> arguments -> runner.accept(mails(context)));
                 }),
@@ -275,36 +265,26 @@ class NewKindTests {
 
     /** Another cluster on the same database, which has only the kind "mails". */
     private ConfigurableApplicationContext startOtherApplication() {
-        int otherPort = FreePorts.first();
         return start(
-                new SpringApplicationBuilder(OtherApplication.class)
-                        .web(WebApplicationType.NONE)
-                        .registerShutdownHook(false)
-                        .initializers((GenericApplicationContext context) ->
-                                context.registerBean("mails", MailWorker.class, MailWorker::new)),
-                STORE,
-                "--spring.config.name=none",
-                "--dispatch.cluster.name=other-" + otherPort,
-                "--dispatch.cluster.port=" + otherPort,
-                "--dispatch.cluster.members=127.0.0.1:" + otherPort);
+                dispatch.application(OtherApplication.class)
+                        .apart()
+                        .beans(context -> context.registerBean("mails", MailWorker.class, MailWorker::new)),
+                STORE);
     }
 
     private static BatchingRosters mailRosters(ConfigurableApplicationContext instance) {
-        WorkerEngine engine = instance.getBean(WorkerEngine.class);
+
         // The wait can include the start of an application
-        await().atMost(Duration.ofMinutes(3)).until(() -> engine.clusterKinds().containsKey("mails"));
-        return engine.runningKinds().rosters("mails");
+        await().atMost(Duration.ofMinutes(3))
+                .until(() -> EngineInternals.clusterKinds(instance).containsKey("mails"));
+        return EngineInternals.rosters(instance, "mails");
     }
 
-    private ConfigurableApplicationContext start(SpringApplicationBuilder application, String... settings) {
-        ConfigurableApplicationContext instance = application
-                .initializers(context -> context.getBeanFactory().registerSingleton("database", database))
-                .properties(
-                        "dispatch.web.local=true",
-                        "dispatch.cluster.members=127.0.0.1:%d,127.0.0.1:%d".formatted(port, port + 1))
+    private ConfigurableApplicationContext start(InstanceBuilder application, String... settings) {
+        return application
+                .singleton("database", database)
+                .properties("dispatch.web.local=true")
                 .run(settings);
-        started.add(instance);
-        return instance;
     }
 
     private void commit(Runnable changes) {
@@ -317,7 +297,7 @@ class NewKindTests {
     }
 
     private static Workers<String> mails(ConfigurableApplicationContext instance) {
-        return DeviceApplication.workers(instance, "mails");
+        return workers(instance, "mails");
     }
 
     private static MockMvcTester api(ConfigurableApplicationContext instance) {

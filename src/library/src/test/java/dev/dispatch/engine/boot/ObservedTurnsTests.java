@@ -1,5 +1,6 @@
 package dev.dispatch.engine.boot;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 import static org.awaitility.Awaitility.await;
@@ -9,7 +10,7 @@ import static org.mockito.Mockito.when;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import dev.dispatch.testing.FreePorts;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Schedule;
@@ -43,7 +44,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -52,9 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -147,28 +145,19 @@ class ObservedTurnsTests {
         }
     }
 
-    private final int port = FreePorts.first();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
 
-    @AutoClose
     private final ConfigurableApplicationContext gotham = start("Gotham");
 
-    @AutoClose
     private final ConfigurableApplicationContext metropolis = start("Metropolis");
 
-    private final Workers<String> mails = DeviceApplication.workers(gotham, "mails");
+    private final Workers<String> mails = workers(gotham, "mails");
     private final Tracer tracer = gotham.getBean(Tracer.class);
 
     private ConfigurableApplicationContext start(String city) {
-        return new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
-                .registerShutdownHook(false)
-                .properties(
-                        "spring.config.name=none",
-                        "dispatch.instance-name=" + city,
-                        "dispatch.cluster.name=observed-" + port,
-                        "dispatch.cluster.port=" + port,
-                        "dispatch.workers.mails.retry-after=1h")
-                .run();
+        return dispatch.application(Application.class)
+                .run("--dispatch.instance-name=" + city, "--dispatch.workers.mails.retry-after=1h");
     }
 
     private static List<SpanData> spans(String name, int count) {

@@ -1,16 +1,22 @@
 package dev.dispatch.engine.boot;
 
-import static dev.dispatch.engine.boot.CounterApplication.countersOf;
-import static dev.dispatch.engine.boot.CounterApplication.transactionsOf;
+import static dev.dispatch.fixtures.CounterApplication.countersOf;
+import static dev.dispatch.fixtures.CounterApplication.transactionsOf;
+import static dev.dispatch.fixtures.ScriptedJobs.awaitState;
+import static dev.dispatch.fixtures.ScriptedJobs.jobsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.springframework.boot.test.context.SpringBootTest.WebEnvironment.NONE;
 
-import dev.dispatch.engine.boot.CounterApplication.Add;
+import dev.dispatch.fixtures.CounterApplication;
+import dev.dispatch.fixtures.CounterApplication.Add;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ScriptedJobs;
 import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Workers;
 import java.net.SocketTimeoutException;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -62,6 +69,9 @@ class PausedContextTests {
     static void close() {
         cached.values().forEach(test -> test.markApplicationContextDirty(null));
     }
+
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
 
     @Test
     void contextWithoutAStoreKeepsItsWorkersAndTakesNoTurnsUntilATestReturns() {
@@ -134,14 +144,21 @@ class PausedContextTests {
 
     @Test
     void memberOfAClusterTakesTurnsDuringAPause() {
-        try (var cluster = new CounterApplication.Cluster()) {
-            ConfigurableApplicationContext member = cluster.start();
-            member.pause();
+        ConfigurableApplicationContext member = CounterApplication.in(dispatch).run();
+        member.pause();
 
-            addOnCommit(member, "Fay");
+        addOnCommit(member, "Fay");
 
-            awaitCount(member, "Fay", 1);
-        }
+        awaitCount(member, "Fay", 1);
+    }
+
+    @Test
+    void workersGoOnWhileSpringPausesTheContextOfATest() {
+        Workers<String> jobs = jobsOf(new ScriptedJobs().in(dispatch).run());
+        dispatch.instance(0).pause();
+        dispatch.instance(0).restart();
+        jobs.enlist("Ada", "works");
+        awaitState(jobs, "Ada", "done");
     }
 
     /** Does what Spring does between two test classes. */

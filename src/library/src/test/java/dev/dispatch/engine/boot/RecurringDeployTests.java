@@ -3,7 +3,8 @@ package dev.dispatch.engine.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.testing.FreePorts;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Recurring;
@@ -17,10 +18,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -29,18 +28,16 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** An application that has jobs, but no Worker bean. */
 @Slow
@@ -48,22 +45,23 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 class RecurringDeployTests {
     private static final int ADDED_JOBS = 30;
 
-    private final int port = FreePorts.first();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final AtomicBoolean isAway = new AtomicBoolean();
-    private final DataSource database =
-            new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1") {
-                @Override
-                public Connection getConnection() throws SQLException {
-                    if (isAway.get()) {
-                        throw new SQLException("Connection refused", "08001");
-                    }
-                    return super.getConnection();
-                }
-            };
-    private final List<ConfigurableApplicationContext> started = new ArrayList<>();
+    private final DataSource database = new DelegatingDataSource(TestDatabase.connect(dispatch.memoryDatabase())) {
+        @Override
+        public Connection getConnection() throws SQLException {
+            if (isAway.get()) {
+                throw new SQLException("Connection refused", "08001");
+            }
+            return super.getConnection();
+        }
+    };
+
     private final Queue<String> runs = new ConcurrentLinkedQueue<>();
 
-    @ImportAutoConfiguration({WorkersAutoConfiguration.class, DeclaredTypeConfiguration.class})
+    @Import(EngineInternals.EngineWithDeclaredTypes.class)
     static class Application {
         final AtomicBoolean hasSwept = new AtomicBoolean();
         final Queue<WorkerGaveUpEvent> events = new ConcurrentLinkedQueue<>();
@@ -90,7 +88,7 @@ class RecurringDeployTests {
         }
     }
 
-    @ImportAutoConfiguration({WorkersAutoConfiguration.class, DeclaredTypeConfiguration.class})
+    @Import(EngineInternals.EngineWithDeclaredTypes.class)
     @Kind("others")
     static class WithoutJobs implements Worker<String> {
         @Override
@@ -112,10 +110,8 @@ class RecurringDeployTests {
     }
 
     @AfterEach
-    void stop() {
+    void endOutage() {
         isAway.set(false);
-        started.forEach(ConfigurableApplicationContext::close);
-        new JdbcTemplate(database).execute("DROP ALL OBJECTS");
     }
 
     @Test
@@ -263,26 +259,17 @@ class RecurringDeployTests {
     }
 
     private ConfigurableApplicationContext start(Class<?> application, int addedJobs, String... settings) {
-        ConfigurableApplicationContext instance = new SpringApplicationBuilder(application)
-                .web(WebApplicationType.NONE)
-                .registerShutdownHook(false)
-                .initializers((GenericApplicationContext context) -> {
+        return dispatch.application(application)
+                .beans(context -> {
                     context.registerBean(DataSource.class, () -> database);
                     for (int number = 0; number < addedJobs; number++) {
                         context.registerBean("added" + number, Added.class, () -> new Added(runs));
                     }
                 })
                 .properties(
-                        "spring.config.name=none",
-                        "spring.main.banner-mode=off",
                         "logging.level.dev.dispatch.grid.settings=warn",
                         "logging.level.dev.dispatch.worker.Workers=info",
-                        "dispatch.store.type=application",
-                        "dispatch.cluster.name=jobs-" + port,
-                        "dispatch.cluster.port=" + port,
-                        "dispatch.cluster.members=127.0.0.1:" + port)
+                        "dispatch.store.type=application")
                 .run(settings);
-        started.add(instance);
-        return instance;
     }
 }

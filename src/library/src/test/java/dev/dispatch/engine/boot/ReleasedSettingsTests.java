@@ -17,7 +17,6 @@ import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.Conventions;
-import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.servlet.function.RouterFunction;
 
 /** The settings that a released version offered to applications keep their names and their defaults. */
@@ -71,22 +70,21 @@ class ReleasedSettingsTests {
     private static void assertValue(ApplicationContext context, String name, @Nullable String expected) {
         switch (name) {
             case "dispatch.enabled" ->
-                assertThat(hasBean(context, WorkerEngine.class)).hasToString(expected);
+                assertThat(EngineInternals.hasEngine(context)).hasToString(expected);
             case "dispatch.caller-only" ->
-                assertThat(((EngineContext) UnstartedApplication.engine(context)).isCallerOnly())
-                        .hasToString(expected);
+                assertThat(EngineInternals.isCallerOnly(context)).hasToString(expected);
             case "dispatch.web.enabled" ->
                 assertThat(hasBean(context, RouterFunction.class)).hasToString(expected);
-            case "dispatch.web.path" -> assertThat(webSetting(context, "path")).isEqualTo(expected);
+            case "dispatch.web.path" ->
+                assertThat(EngineInternals.consoleSetting("path", context.getEnvironment()))
+                        .isEqualTo(expected);
             case "dispatch.web.trace-url" ->
-                assertThat(webSetting(context, "traceUrl")).isEqualTo(expected);
+                assertThat(EngineInternals.consoleSetting("traceUrl", context.getEnvironment()))
+                        .isEqualTo(expected);
             case "dispatch.web.role", "dispatch.web.read-only-role", "dispatch.web.authority", "dispatch.web.local" ->
                 assertField(
-                        Objects.requireNonNull(ReflectionTestUtils.<Object>invokeMethod(
-                                WorkersWebConfiguration.class,
-                                "access",
-                                context.getEnvironment(),
-                                new Authorities(context))),
+                        Objects.requireNonNull(EngineInternals.consoleSetting(
+                                "access", context.getEnvironment(), new Authorities(context))),
                         name.replace("dispatch.web.", ""),
                         expected);
             case "dispatch.recurring-kind" -> assertThat(jobs(context).name()).isEqualTo(expected);
@@ -108,13 +106,8 @@ class ReleasedSettingsTests {
         return context.getBeanNamesForType(type).length > 0;
     }
 
-    /** Calls the method that reads a setting of the console, because no bean exposes these settings. */
-    private static @Nullable Object webSetting(ApplicationContext context, String method) {
-        return ReflectionTestUtils.invokeMethod(WorkersWebConfiguration.class, method, context.getEnvironment());
-    }
-
     private static WorkerKind<?> jobs(ApplicationContext context) {
-        return context.getBean(WorkerEngine.class).kinds().values().stream()
+        return EngineInternals.kinds(context).values().stream()
                 .filter(client -> client.kind().isRecurring())
                 .findAny()
                 .orElseThrow()

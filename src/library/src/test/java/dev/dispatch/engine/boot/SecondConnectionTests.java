@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.fixtures.CounterApplication;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
@@ -19,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -42,10 +45,13 @@ class SecondConnectionTests {
         }
     }
 
-    private final CounterApplication.Cluster cluster = new CounterApplication.Cluster();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final Tasks tasks = new Tasks();
-    private final ApplicationContext instance =
-            cluster.start(beans -> beans.registerBean("tasks", Tasks.class, () -> tasks));
+    private final ApplicationContext instance = CounterApplication.in(dispatch)
+            .beans(beans -> beans.registerBean("tasks", Tasks.class, () -> tasks))
+            .run();
     private final HikariDataSource pool = instance.getBean(HikariDataSource.class);
     private final JdbcTemplate sql = new JdbcTemplate(pool);
     private final List<Connection> held = new ArrayList<>();
@@ -63,9 +69,8 @@ class SecondConnectionTests {
     }
 
     @AfterEach
-    void stop() {
+    void endTurns() {
         end.complete(true);
-        cluster.close();
     }
 
     @Test
@@ -105,7 +110,7 @@ class SecondConnectionTests {
 
     private void startBacklog(String name, Runnable task) {
         tasks.task = task;
-        DeviceApplication.<Integer>workers(instance, "tasks")
+        DispatchExtension.<Integer>workers(instance, "tasks")
                 .enlist(IntStream.range(0, BACKLOG)
                         .boxed()
                         .collect(Collectors.toMap(number -> name + " " + number, number -> number)));

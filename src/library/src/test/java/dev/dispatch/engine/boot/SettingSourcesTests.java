@@ -2,6 +2,7 @@ package dev.dispatch.engine.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.DispatchProperties.StoreType;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +35,9 @@ class SettingSourcesTests {
 
     /** Spring Boot's order: each source overrides the later ones. */
     private static final List<String> SOURCES = List.of("test", "argument", "json", "system", "variable", "file");
+
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
 
     @ParameterizedTest
     @FieldSource("SOURCES")
@@ -56,7 +61,7 @@ class SettingSourcesTests {
         if (sources.contains("variable")) {
             variables.put("DISPATCH_CLUSTER_NAME", "variable");
         }
-        SpringApplicationBuilder application = UnstartedApplication.builder().environment(environment);
+        SpringApplicationBuilder application = UnstartedApplication.in(dispatch).environment(environment);
         if (sources.contains("test")) {
             application.initializers(
                     context -> TestPropertySourceUtils.addInlinedPropertiesToEnvironment(context, NAME + "=test"));
@@ -70,8 +75,8 @@ class SettingSourcesTests {
 
     @Test
     void environmentPrefixApplies() {
-        SpringApplicationBuilder application = UnstartedApplication.builder(
-                        Map.of("SHOP_DISPATCH_CLUSTER_NAME", "shop", "DISPATCH_CLUSTER_BACKUPS", "3"))
+        SpringApplicationBuilder application = UnstartedApplication.in(
+                        dispatch, Map.of("SHOP_DISPATCH_CLUSTER_NAME", "shop", "DISPATCH_CLUSTER_BACKUPS", "3"))
                 .environmentPrefix("shop");
 
         assertThat(properties(application).cluster())
@@ -81,8 +86,8 @@ class SettingSourcesTests {
 
     @Test
     void placeholdersFollowTheSameOrder() {
-        SpringApplicationBuilder application = UnstartedApplication.builder(
-                        Map.of("SHOP_STAGE", "prod", "REGION", "eu"))
+        SpringApplicationBuilder application = UnstartedApplication.in(
+                        dispatch, Map.of("SHOP_STAGE", "prod", "REGION", "eu"))
                 .properties(NAME + "=${shop.stage}-${REGION}");
 
         assertThat(properties(application, "--shop.stage=staging").cluster().name())
@@ -91,7 +96,7 @@ class SettingSourcesTests {
 
     @Test
     void emptyNameOfTheApplicationCountsAsUnset() {
-        assertThat(properties(UnstartedApplication.builder(), "--spring.application.name=")
+        assertThat(properties(UnstartedApplication.in(dispatch), "--spring.application.name=")
                         .cluster()
                         .name())
                 .isEqualTo("dev.dispatch.engine.boot");
@@ -101,7 +106,7 @@ class SettingSourcesTests {
     @ParameterizedTest
     @CsvSource({"'', NONE", "' ', NONE", "'SQLite ', SQLITE", "'application ', NONE"})
     void storeTypeMayHaveBlanksOrBeEmpty(String value, StoreType type) {
-        assertThat(properties(UnstartedApplication.builder(), "--dispatch.store.type=" + value)
+        assertThat(properties(UnstartedApplication.in(dispatch), "--dispatch.store.type=" + value)
                         .store()
                         .type())
                 .isEqualTo(type);
@@ -119,7 +124,7 @@ class SettingSourcesTests {
         var before = logging.getLoggerConfiguration("com.hazelcast");
         logging.setLogLevel("com.hazelcast", null);
         try {
-            properties(UnstartedApplication.builder(), "--logging.group.grid=com.hazelcast", argument);
+            properties(UnstartedApplication.in(dispatch), "--logging.group.grid=com.hazelcast", argument);
 
             assertThat(Objects.requireNonNull(logging.getLoggerConfiguration("com.hazelcast"))
                             .getConfiguredLevel())
@@ -142,8 +147,7 @@ class SettingSourcesTests {
     }
 
     private static DispatchProperties properties(SpringApplicationBuilder builder, String... arguments) {
-        try (ConfigurableApplicationContext application = builder.run(arguments)) {
-            return UnstartedApplication.properties(application);
-        }
+        ConfigurableApplicationContext application = builder.run(arguments);
+        return UnstartedApplication.properties(application);
     }
 }

@@ -3,7 +3,7 @@ package dev.dispatch.engine.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.testing.FreePorts;
+import dev.dispatch.fixtures.InstanceBuilder;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.InsufficientMemoryException;
 import dev.dispatch.worker.Receiver;
@@ -20,15 +20,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.ApplicationRunner;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 
 /** A process with a heap of 128 MB that enlists more workers than fit. */
 @Slow
 class SmallHeapTests {
-    @ImportAutoConfiguration(WorkersAutoConfiguration.class)
+    @Import(EngineInternals.EngineOnly.class)
     static class Application {
         private static final String STATE = "x".repeat(10_000);
 
@@ -43,11 +41,7 @@ class SmallHeapTests {
         }
 
         public static void main(String[] arguments) {
-            new SpringApplicationBuilder(Application.class)
-                    .web(WebApplicationType.NONE)
-                    .properties("spring.config.name=none")
-                    .run(arguments)
-                    .close();
+            new InstanceBuilder(Application.class).apart().run(arguments).close();
         }
 
         @Bean
@@ -104,7 +98,7 @@ class SmallHeapTests {
 
     @Test
     void workersBeyondTheHeapAreRefused(@TempDir Path folder) throws IOException, InterruptedException {
-        int port = FreePorts.first();
+
         Path log = folder.resolve("log");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -115,10 +109,7 @@ class SmallHeapTests {
                         "-cp",
                         System.getProperty("java.class.path"),
                         Application.class.getName(),
-                        "--dispatch.workers.jobs.max-state=1MB",
-                        "--dispatch.cluster.name=jobs-" + port,
-                        "--dispatch.cluster.port=" + port,
-                        "--dispatch.cluster.members=127.0.0.1:" + port)
+                        "--dispatch.workers.jobs.max-state=1MB")
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.boot;
 
+import static dev.dispatch.engine.boot.EngineInternals.member;
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,12 +14,12 @@ import com.hazelcast.internal.partition.MigrationInfo;
 import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
 import com.hazelcast.internal.partition.impl.MigrationInterceptor;
 import com.hazelcast.test.Accessors;
-import dev.dispatch.engine.boot.DeviceApplication.Device;
+import dev.dispatch.fixtures.DeviceApplication.Device;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.LocalInstance;
 import dev.dispatch.grid.member.HostName;
 import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
@@ -31,7 +33,6 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -44,25 +45,22 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.ApplicationRunner;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.test.util.ReflectionTestUtils;
 
 /** What an instance does with workers while it starts and stops. */
 @Slow
@@ -80,11 +78,8 @@ class StartAndStopTests {
 
     private static final Semaphore REPORTS = new Semaphore(0);
 
-    @ImportAutoConfiguration({
-        WorkersAutoConfiguration.class,
-        ApplicationAvailabilityAutoConfiguration.class,
-        JacksonAutoConfiguration.class
-    })
+    @Import(EngineInternals.EngineOnly.class)
+    @ImportAutoConfiguration({ApplicationAvailabilityAutoConfiguration.class, JacksonAutoConfiguration.class})
     static class Application {
         @Bean
         Worker<String> jobs(Environment settings) {
@@ -120,35 +115,26 @@ class StartAndStopTests {
         }
     }
 
-    private final int port = FreePorts.first();
-    private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
 
     private ConfigurableApplicationContext start(String... settings) {
         return start(instance -> {}, settings);
     }
 
     private ConfigurableApplicationContext start(Consumer<ConfigurableApplicationContext> runner, String... settings) {
-        ConfigurableApplicationContext instance = new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
-                .registerShutdownHook(false)
-                .initializers(context -> ((GenericApplicationContext) context)
-                        .registerBean(ApplicationRunner.class, () -> arguments -> runner.accept(context)))
-                .properties(
-                        "spring.config.name=none",
-                        "dispatch.cluster.name=jobs-" + port,
-                        "dispatch.cluster.port=" + port,
-                        "dispatch.cluster.members=127.0.0.1:%d,127.0.0.1:%d".formatted(port, port + 1))
+        return dispatch.application(Application.class)
+                .beans(context ->
+                        context.registerBean(ApplicationRunner.class, () -> arguments -> runner.accept(context)))
                 .run(settings);
-        instances.add(instance);
-        return instance;
     }
 
-    private static String nameAt(int port) {
-        return HostName.local() + ":" + port;
+    private String nameOf(int instance) {
+        return HostName.local() + ":" + (dispatch.port() + instance);
     }
 
     private static Workers<String> jobs(ConfigurableApplicationContext instance) {
-        return DeviceApplication.workers(instance, "jobs");
+        return workers(instance, "jobs");
     }
 
     private static Map<String, String> many(int count, String state) {
@@ -158,7 +144,7 @@ class StartAndStopTests {
     @AfterEach
     void stop() {
         REPORTS.release(1_000);
-        instances.forEach(ConfigurableApplicationContext::close);
+        dispatch.closeInstances();
         REPORTS.drainPermits();
         REPORTING.clear();
         TURNS.clear();
@@ -175,8 +161,7 @@ class StartAndStopTests {
                             assertThat(jobs(instance).enlist("New", "")).isTrue();
                             int before = TURNS.size();
                             await().until(() -> TURNS.size() > before + 400);
-                            assertThat(jobs.stream().map(Status::instance))
-                                    .containsOnly(nameAt(port), nameAt(port + 1));
+                            assertThat(jobs.stream().map(Status::instance)).containsOnly(nameOf(0), nameOf(1));
                             throw new IllegalStateException("The runner fails");
                         },
                         OFTEN,
@@ -196,9 +181,9 @@ class StartAndStopTests {
         start(
                 instance -> {
                     await().until(() ->
-                            jobs(old).stream().anyMatch(job -> job.instance().equals(nameAt(port + 1)))
+                            jobs(old).stream().anyMatch(job -> job.instance().equals(nameOf(1)))
                                     && member(old).getPartitionService().isClusterSafe());
-                    member(old).getLifecycleService().terminate();
+                    EngineInternals.crash(old);
                     assertThat(jobs(instance).stream()).hasSize(100);
                     await().during(Duration.ofSeconds(2)).until(() -> !TURNS.contains("new"));
                 },
@@ -215,7 +200,7 @@ class StartAndStopTests {
 
         start(
                 instance -> {
-                    await().until(() -> old.getBean(WorkerEngine.class).instances().all().stream()
+                    await().until(() -> EngineInternals.instances(old).all().stream()
                             .anyMatch(each -> each.state() == Instance.State.JOINING));
                     old.close();
                     assertThat(jobs(instance).stream()).hasSize(100);
@@ -230,7 +215,7 @@ class StartAndStopTests {
         CompletableFuture<Void> stop = stopDuringAReport(old);
 
         ConfigurableApplicationContext heir = start("--instance=new");
-        await().until(() -> jobs(heir).stream().allMatch(job -> job.instance().equals(nameAt(port + 1))));
+        await().until(() -> jobs(heir).stream().allMatch(job -> job.instance().equals(nameOf(1))));
         jobs(heir).stream().forEach(job -> jobs(heir).run(job.name()));
         await().until(() -> TURNS.stream().filter("new"::equals).count() == 100);
         assertThat(stop).isNotDone();
@@ -248,8 +233,7 @@ class StartAndStopTests {
         ConfigurableApplicationContext old = start(PATIENT, OFTEN, withoutBackups, "--instance=old");
         HazelcastInstance heir =
                 member(start(OFTEN, withoutBackups, "--instance=new", "--logging.level.dev.dispatch.worker=info"));
-        await().untilAsserted(() -> assertThat(
-                        old.getBean(WorkerEngine.class).instances().all())
+        await().untilAsserted(() -> assertThat(EngineInternals.instances(old).all())
                 .extracting(Instance::state)
                 .containsExactly(Instance.State.ACTIVE, Instance.State.ACTIVE));
         await().until(heir.getPartitionService()::isClusterSafe);
@@ -285,7 +269,7 @@ class StartAndStopTests {
         ConfigurableApplicationContext last = start(settings);
         jobs(first).enlist(many(100, ""));
         await().until(() -> TURNS.size() > 200);
-        LocalInstance leaving = first.getBean(WorkerEngine.class).instances().self();
+        LocalInstance leaving = EngineInternals.instances(first).self();
 
         CompletableFuture<Void> stop = inThread(first::close);
         await().pollInterval(Duration.ofMillis(5)).until(() -> leaving.state() != Instance.State.ACTIVE);
@@ -351,12 +335,7 @@ class StartAndStopTests {
     }
 
     private static Workers<Integer> reports(ConfigurableApplicationContext instance) {
-        return DeviceApplication.workers(instance, "reports");
-    }
-
-    static HazelcastInstance member(ConfigurableApplicationContext instance) {
-        Object context = ReflectionTestUtils.getField(instance.getBean(WorkerEngine.class), "context");
-        return ((ApplicationContext) Objects.requireNonNull(context)).getBean(HazelcastInstance.class);
+        return workers(instance, "reports");
     }
 
     @Test
@@ -374,7 +353,7 @@ class StartAndStopTests {
         }
         await().until(() -> acknowledged.contains("0 100") && acknowledged.contains("1 100"));
 
-        instances.stream().map(instance -> inThread(instance::close)).toList().forEach(CompletableFuture::join);
+        dispatch.closeInstances();
 
         assertThat(new JdbcTemplate(new DriverManagerDataSource("jdbc:sqlite:" + file))
                         .queryForList("SELECT name FROM dispatch_workers", String.class).stream()
@@ -400,13 +379,13 @@ class StartAndStopTests {
                 .rootCause()
                 .hasMessageContainingAll("devices", "pollCount", "poll_count", "@JsonNaming");
         ConfigurableApplicationContext old = start(store);
-        DeviceApplication.<Device>workers(old, "devices").enlist("Printer", new Device("10.0.0.1", 7));
+        DispatchExtension.<Device>workers(old, "devices").enlist("Printer", new Device("10.0.0.1", 7));
 
         refused.run();
         old.close();
         refused.run();
 
-        assertThat(DeviceApplication.<Device>workers(start(store), "devices").stream())
+        assertThat(DispatchExtension.<Device>workers(start(store), "devices").stream())
                 .extracting(Status::state)
                 .containsExactly(new Device("10.0.0.1", 7));
     }

@@ -2,6 +2,9 @@ package dev.dispatch.engine.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.HookedApplication;
+import dev.dispatch.fixtures.InstanceBuilder;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.Slow;
@@ -10,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,18 +25,23 @@ import org.springframework.boot.SpringApplication;
 class StopDuringStartTests {
     private static final int SIGTERM_STATUS = 143;
 
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final String cluster = "--dispatch.cluster.name=stopped-" + FreePorts.first();
 
     static class StoppedApplication {
         /** The first arguments are the port, and the class of the bean or event after which the process stops. */
         public static void main(String[] arguments) {
-            SpringApplication application = HookedApplication.of(Integer.parseInt(arguments[0]), bean -> {
+            SpringApplication application = new InstanceBuilder(HookedApplication.class)
+                    .inCluster(Integer.parseInt(arguments[0]))
+                    .beans(HookedApplication.hook(bean -> {
                         if (bean.getClass().getSimpleName().equals(arguments[1])) {
                             new Thread(() -> System.exit(SIGTERM_STATUS)).start();
                             waitLikeHazelcast();
                         }
                         return bean;
-                    })
+                    }))
                     .build();
             // Otherwise the process can end before Spring Boot has reported the failed start
             CompletableFuture<Boolean> reported = new CompletableFuture<>();
@@ -68,11 +77,10 @@ class StopDuringStartTests {
     @Test
     @Nightly
     void stopOfAnInstanceThatHasMissedItsPeerIsQuiet(@TempDir Path folder) throws Exception {
-        try (var first = HookedApplication.of(FreePorts.first(), bean -> bean)
-                .run(cluster, "--dispatch.store.type=sqlite", "--dispatch.store.file=" + folder.resolve("db"))) {
-            assertStopsQuietly("sqlite", "ContextStartedEvent", folder);
-            assertThat(first.isRunning()).isTrue();
-        }
+        var first = dispatch.application(HookedApplication.class)
+                .run(cluster, "--dispatch.store.type=sqlite", "--dispatch.store.file=" + folder.resolve("db"));
+        assertStopsQuietly("sqlite", "ContextStartedEvent", folder);
+        assertThat(first.isRunning()).isTrue();
     }
 
     private void assertStopsQuietly(String store, String bean, Path folder) throws Exception {

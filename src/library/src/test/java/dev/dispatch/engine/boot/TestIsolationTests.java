@@ -1,12 +1,12 @@
 package dev.dispatch.engine.boot;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.springframework.boot.test.context.SpringBootTest.WebEnvironment.NONE;
 
 import com.hazelcast.cluster.Cluster;
-import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.testing.FreePorts;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
@@ -20,17 +20,16 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -44,7 +43,7 @@ import org.springframework.test.context.TestPropertySource;
 class TestIsolationTests {
     private static final String SETTINGS = "spring.config.location=${isolation.settings}";
 
-    @ImportAutoConfiguration(WorkersAutoConfiguration.class)
+    @Import(EngineInternals.EngineOnly.class)
     static class Application {
         @Bean
         Worker<String> mails() {
@@ -89,7 +88,10 @@ class TestIsolationTests {
     @TempDir
     Path folder;
 
-    private final int port = FreePorts.first();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
+    private final int port = dispatch.port();
     private final List<TestContext> tests = new ArrayList<>();
 
     private ConfigurableApplicationContext startApplication(String store) throws IOException {
@@ -105,10 +107,7 @@ class TestIsolationTests {
                 dispatch.store.file=%3$s
                 """.formatted(port, store, folder.resolve("shop.db")));
         System.setProperty("isolation.settings", settings.toString());
-        return new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
-                .registerShutdownHook(false)
-                .run("--" + SETTINGS);
+        return dispatch.applicationWithoutCluster(Application.class).run("--" + SETTINGS);
     }
 
     private ApplicationContext start(Class<?> test) {
@@ -124,44 +123,39 @@ class TestIsolationTests {
     }
 
     private static Workers<String> mails(ApplicationContext context) {
-        return DeviceApplication.workers(context, "mails");
+        return workers(context, "mails");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"sqlite", "application"})
     void contextsShareNeitherClusterNorStoreNorPortsWithTheApplication(String store) throws IOException {
-        try (var application = startApplication(store)) {
-            mails(application).enlist("Ada", "");
-            List<ApplicationContext> contexts = List.of(start(Plain.class), start(Other.class));
+        var application = startApplication(store);
+        mails(application).enlist("Ada", "");
+        List<ApplicationContext> contexts = List.of(start(Plain.class), start(Other.class));
 
-            for (ApplicationContext context : contexts) {
-                assertThat(mails(context).enlist("Ada", "")).isTrue();
-                assertThat(mails(context).enlist("Bob", "")).isTrue();
-                await().until(() ->
-                        mails(context).stream().allMatch(mail -> mail.state().equals("sent")));
-                Cluster cluster = UnstartedApplication.engine(context)
-                        .getBean(HazelcastInstance.class)
-                        .getCluster();
-                assertThat(cluster.getMembers()).hasSize(1);
-                assertThat(cluster.getLocalMember().getAddress().getPort()).isNotIn(port + 1, port + 2);
-            }
-            stop();
-
-            assertThat(storedNames()).containsExactly("Ada");
+        for (ApplicationContext context : contexts) {
+            assertThat(mails(context).enlist("Ada", "")).isTrue();
+            assertThat(mails(context).enlist("Bob", "")).isTrue();
+            await().until(() ->
+                    mails(context).stream().allMatch(mail -> mail.state().equals("sent")));
+            Cluster cluster = EngineInternals.member(context).getCluster();
+            assertThat(cluster.getMembers()).hasSize(1);
+            assertThat(cluster.getLocalMember().getAddress().getPort()).isNotIn(port + 1, port + 2);
         }
+        stop();
+
+        assertThat(storedNames()).containsExactly("Ada");
     }
 
     @Test
     void testThatAsksForTheStoreGetsItButNoCluster() throws IOException {
-        try (var application = startApplication("application")) {
-            ApplicationContext context = start(Stored.class);
+        var application = startApplication("application");
+        ApplicationContext context = start(Stored.class);
 
-            mails(context).enlist("Bob", "");
+        mails(context).enlist("Bob", "");
 
-            assertThat(storedNames()).containsExactly("Bob");
-            assertThat(application.getBean(WorkerEngine.class).instances().memberIds())
-                    .hasSize(1);
-        }
+        assertThat(storedNames()).containsExactly("Bob");
+        assertThat(EngineInternals.instances(application).memberIds()).hasSize(1);
     }
 
     @Test
@@ -191,11 +185,10 @@ class TestIsolationTests {
 
     @Test
     void testThatNamesTheClusterJoinsIt() throws IOException {
-        try (var application = startApplication("sqlite")) {
-            mails(application).enlist("Ada", "");
+        var application = startApplication("sqlite");
+        mails(application).enlist("Ada", "");
 
-            assertThat(mails(start(Named.class)).find("Ada")).isPresent();
-            assertThat(mails(start(NamedDynamically.class)).find("Ada")).isPresent();
-        }
+        assertThat(mails(start(Named.class)).find("Ada")).isPresent();
+        assertThat(mails(start(NamedDynamically.class)).find("Ada")).isPresent();
     }
 }

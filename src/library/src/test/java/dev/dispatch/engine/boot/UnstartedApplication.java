@@ -1,11 +1,11 @@
 package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.settings.WorkerSettings;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.InstanceBuilder;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.worker.Worker;
 import java.util.Map;
-import java.util.Objects;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -17,7 +17,6 @@ import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
-import org.springframework.test.util.ReflectionTestUtils;
 
 /** An application with the kind {@code devices} that reads its settings, but starts no member. */
 @AutoConfigurationPackage
@@ -27,40 +26,30 @@ import org.springframework.test.util.ReflectionTestUtils;
     WorkersHealthConfiguration.class
 })
 public class UnstartedApplication {
-    public static SpringApplicationBuilder builder() {
-        return new SpringApplicationBuilder(UnstartedApplication.class)
-                .web(WebApplicationType.NONE)
-                .registerShutdownHook(false)
-                .properties(
-                        "spring.config.name=none",
-                        "spring.main.banner-mode=off",
-                        "logging.level.dev.dispatch.grid.settings=warn");
+    public static InstanceBuilder in(DispatchExtension dispatch) {
+        return dispatch.applicationWithoutCluster(UnstartedApplication.class)
+                .properties("logging.level.dev.dispatch.grid.settings=warn");
     }
 
-    public static SpringApplicationBuilder builder(Map<String, Object> variables) {
-        return builder().environment(environment(variables));
+    public static SpringApplicationBuilder in(DispatchExtension dispatch, Map<String, Object> variables) {
+        return in(dispatch).environment(environment(variables));
     }
 
     /** Has these variables instead of those of the process. */
-    static ConfigurableEnvironment environment(Map<String, Object> variables) {
+    public static ConfigurableEnvironment environment(Map<String, Object> variables) {
         String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
         StandardEnvironment environment = new StandardEnvironment();
         environment.getPropertySources().replace(name, new SystemEnvironmentPropertySource(name, variables));
         return environment;
     }
 
-    /** The context of the engine of any application. */
-    static ApplicationContext engine(ApplicationContext application) {
-        return (ApplicationContext) Objects.requireNonNull(
-                ReflectionTestUtils.getField(application.getBean(WorkerEngine.class), "context"));
-    }
-
     /** The settings that the engine would start with. */
-    static DispatchProperties properties(ApplicationContext application) {
-        return Binder.get(engine(application).getEnvironment()).bindOrCreate("dispatch", DispatchProperties.class);
+    public static DispatchProperties properties(ApplicationContext application) {
+        return Binder.get(EngineInternals.context(application).getEnvironment())
+                .bindOrCreate("dispatch", DispatchProperties.class);
     }
 
-    static WorkerSettings settings(ApplicationContext application, String kind) {
+    public static WorkerSettings settings(ApplicationContext application, String kind) {
         return WorkerSettings.of(Binder.get(application.getEnvironment()), kind);
     }
 

@@ -55,7 +55,7 @@ import org.springframework.util.ClassUtils;
  * Describes what the instances of an application send to each other, as a map of facts. A fact names a class of
  * Dispatch only if that name travels, so all other classes can move.
  */
-final class WireFormat {
+public final class WireFormat {
     /** The enums that travel by ordinal, with their names in the facts. {@link WireRulesTest} finds a missing one. */
     static final Map<Class<?>, String> ORDINALS = Map.of(
             SampleBatch.STATUS, "frame-status",
@@ -77,7 +77,7 @@ final class WireFormat {
             .collect(Collectors.toMap(CompactType::getCompactClass, type -> type));
     private final Map<String, String> facts = new TreeMap<>();
 
-    WireFormat() {
+    public WireFormat() {
         types.values().forEach(this::addType);
         ORDINALS.forEach((type, name) -> facts.put("ordinals " + name, String.join(" ", constants(type))));
         addConstants("history-outcome", History.Outcome.class);
@@ -88,7 +88,7 @@ final class WireFormat {
     }
 
     /** The first word of a key is its category. The value is empty if the fact is only that something exists. */
-    Map<String, String> facts() {
+    public Map<String, String> facts() {
         return facts;
     }
 

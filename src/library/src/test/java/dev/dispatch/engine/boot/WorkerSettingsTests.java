@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.turn.RetryBackoff;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.worker.Worker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +38,9 @@ class WorkerSettingsTests {
             return (state, turn) -> state;
         }
     }
+
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
 
     @ParameterizedTest
     @CsvSource({
@@ -114,7 +119,7 @@ class WorkerSettingsTests {
                 "SHOP_DISPATCH_WORKERS_DEVCIES_LIMIT", "7",
                 "DISPATCH_WORKERS_OTHERS_LIMIT", "7");
 
-        try (ConfigurableApplicationContext application = UnstartedApplication.builder(variables)
+        try (ConfigurableApplicationContext application = UnstartedApplication.in(dispatch, variables)
                 .environmentPrefix("shop")
                 .run()) {
             assertThat(UnstartedApplication.settings(application, "devices").limit())
@@ -150,9 +155,10 @@ class WorkerSettingsTests {
     }
 
     /** Starts with one variable or argument. */
-    private static ConfigurableApplicationContext start(String name, String value) {
+    private ConfigurableApplicationContext start(String name, String value) {
         boolean isVariable = name.startsWith("DISPATCH");
-        SpringApplicationBuilder application = UnstartedApplication.builder(isVariable ? Map.of(name, value) : Map.of())
+        SpringApplicationBuilder application = UnstartedApplication.in(
+                        dispatch, isVariable ? Map.of(name, value) : Map.of())
                 .sources(MoreKinds.class);
         return isVariable ? application.run() : application.run("--" + name + "=" + value);
     }

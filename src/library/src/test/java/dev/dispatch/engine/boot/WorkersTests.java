@@ -3,7 +3,7 @@ package dev.dispatch.engine.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
@@ -12,11 +12,8 @@ import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -26,21 +23,16 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.context.ApplicationContext;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.test.util.ReflectionTestUtils;
 import org.sqlite.SQLiteDataSource;
 
 /** Several instances of an application with workers of its own, which share this process and find each other on loopback. */
@@ -59,8 +51,7 @@ class WorkersTests {
 
     @Configuration(proxyBeanMethods = false)
     @AutoConfigurationPackage
-    @ImportAutoConfiguration(WorkersAutoConfiguration.class)
-    @Import({Client.class, Database.class})
+    @Import({EngineInternals.EngineOnly.class, Client.class, Database.class})
     static class Application {
         @Bean
         Worker<Counter> counters() {
@@ -100,34 +91,21 @@ class WorkersTests {
         }
     }
 
-    private final String cluster = "workers-" + System.nanoTime();
-    private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
 
     private Workers<Counter> start(String... settings) {
-        ConfigurableApplicationContext instance = new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
-                .registerShutdownHook(false)
-                .properties(
-                        "dispatch.cluster.name=" + cluster,
-                        "spring.config.name=none",
-                        "logging.level.com.hazelcast=error")
-                .run(settings);
-        instances.add(instance);
-        return instance.getBean(Client.class).counters();
-    }
-
-    private static void crash(ConfigurableApplicationContext instance) {
-        Object context = ReflectionTestUtils.getField(instance.getBean(WorkerEngine.class), "context");
-        ((ApplicationContext) Objects.requireNonNull(context))
-                .getBean(HazelcastInstance.class)
-                .getLifecycleService()
-                .terminate();
+        return dispatch.application(Application.class)
+                .properties("logging.level.com.hazelcast=error")
+                .run(settings)
+                .getBean(Client.class)
+                .counters();
     }
 
     @AfterEach
     void stop() {
         gate.countDown();
-        instances.forEach(ConfigurableApplicationContext::close);
+        dispatch.closeInstances();
         VISITS.clear();
     }
 
@@ -145,12 +123,12 @@ class WorkersTests {
                 assertThat(second.stream().map(Status::instance).distinct()).hasSize(2));
 
         assertThat(OVERLAPS).isEmpty();
-        crash(instances.get(0));
+        EngineInternals.crash(dispatch.instance(0));
         awaitTurns(second, 10);
         OVERLAPS.clear(); // unlike a killed process, this one has ended its turns
         Workers<Counter> third = start();
         awaitTurns(third, 15);
-        instances.get(1).close();
+        dispatch.instance(1).close();
         awaitTurns(third, 20);
 
         assertThat(third.stream()).hasSize(200);
@@ -182,7 +160,7 @@ class WorkersTests {
         await().until(() -> workers.find("Ada").orElseThrow().state().turns() > 1_002);
         workers.pause("Bob");
         workers.terminate("Cid");
-        instances.remove(0).close();
+        dispatch.instance(0).close();
 
         int last = VISITS.stream()
                 .filter(visit -> visit.worker().equals("Ada"))

@@ -1,17 +1,19 @@
 package dev.dispatch.engine.console;
 
-import static dev.dispatch.engine.boot.DeviceApplication.CONSOLE;
+import static dev.dispatch.fixtures.DeviceApplication.CONSOLE;
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.DeviceApplication;
-import dev.dispatch.engine.boot.DeviceApplication.Device;
-import dev.dispatch.engine.boot.DeviceApplication.Report;
 import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.boot.Wallets;
-import dev.dispatch.engine.boot.Wallets.Deposit;
-import dev.dispatch.engine.boot.Wallets.Wallet;
+import dev.dispatch.fixtures.DeviceApplication;
+import dev.dispatch.fixtures.DeviceApplication.Device;
+import dev.dispatch.fixtures.DeviceApplication.Report;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.Wallets;
+import dev.dispatch.fixtures.Wallets.Deposit;
+import dev.dispatch.fixtures.Wallets.Wallet;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.testing.Browser;
@@ -46,6 +48,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -99,12 +102,16 @@ class ConsoleBrowserTests {
         }
     }
 
-    private final ConfigurableApplicationContext application = DeviceApplication.start(
-            "--dispatch.workers.devices.retry-after=1h",
-            "--dispatch.workers.parcels.max-attempts=1",
-            "--spring.application.name=<b>shop</b>",
-            Wallets.ARGUMENT + "," + Parcels.class.getName());
-    private final Workers<Device> devices = DeviceApplication.workers(application, "devices");
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
+    private final ConfigurableApplicationContext application = DeviceApplication.in(dispatch)
+            .run(
+                    "--dispatch.workers.devices.retry-after=1h",
+                    "--dispatch.workers.parcels.max-attempts=1",
+                    "--spring.application.name=<b>shop</b>",
+                    Wallets.ARGUMENT + "," + Parcels.class.getName());
+    private final Workers<Device> devices = workers(application, "devices");
 
     @BeforeEach
     void terminateAll() {
@@ -112,9 +119,8 @@ class ConsoleBrowserTests {
     }
 
     @AfterAll
-    void stop() {
+    void endTurns() {
         application.getBean(DeviceApplication.class).printed.complete(true);
-        application.close();
     }
 
     @Test
@@ -201,14 +207,15 @@ class ConsoleBrowserTests {
 
     @Test
     void readOnlyRoleIsOfferedNoChange() {
-        try (var support = DeviceApplication.start(
-                        Wallets.ARGUMENT, "--dispatch.web.role=ADMIN", "--dispatch.web.read-only-role=DISPATCH");
+        try (var support = DeviceApplication.in(dispatch)
+                        .apart()
+                        .run(Wallets.ARGUMENT, "--dispatch.web.role=ADMIN", "--dispatch.web.read-only-role=DISPATCH");
                 Browser browser = Browser.open(DeviceApplication.port(support))) {
             support.getBean(Wallets.class).isOpen = false;
-            Workers<Wallet> wallets = DeviceApplication.workers(support, "wallets");
+            Workers<Wallet> wallets = workers(support, "wallets");
             wallets.send("Ada", new Deposit("first", 1));
             wallets.send("Ada", new Deposit("second", 1));
-            DeviceApplication.<Device>workers(support, "devices").enlist("Bob", BROKEN);
+            DispatchExtension.<Device>workers(support, "devices").enlist("Bob", BROKEN);
             DeviceApplication.logIn(browser, "");
             browser.awaitText("header", "Read only");
 
@@ -229,7 +236,7 @@ class ConsoleBrowserTests {
     @Test
     void searchOfMessagesDiscardsOnlyWhatItLists() {
         Wallets bank = application.getBean(Wallets.class);
-        Workers<Wallet> wallets = DeviceApplication.workers(application, "wallets");
+        Workers<Wallet> wallets = workers(application, "wallets");
         bank.isOpen = false;
         try (Browser browser = open("/workers/wallets/Zed")) {
             Stream.of("<b>S71</b> start", "<b>S71</b> end", "S72")
@@ -254,7 +261,7 @@ class ConsoleBrowserTests {
 
     @Test
     void endedWorkerHasGivenUpOnlyIfItsHandlerFinishedIt() {
-        Workers<String> parcels = DeviceApplication.workers(application, "parcels");
+        Workers<String> parcels = workers(application, "parcels");
         parcels.enlist(Map.of("Ada", "signed", "Bob", "anonymous"));
         await().until(() -> parcels.find("Bob").orElseThrow().gaveUp());
         parcels.resume("Bob");
@@ -272,7 +279,9 @@ class ConsoleBrowserTests {
     @Test
     void eachPageSaysWhenCallsAreNotDurable(@TempDir Path folder) throws SQLException {
         Path file = folder.resolve("workers.db");
-        try (var stored = DeviceApplication.start("--dispatch.store.type=sqlite", "--dispatch.store.file=" + file);
+        try (var stored = DeviceApplication.in(dispatch)
+                        .apart()
+                        .run("--dispatch.store.type=sqlite", "--dispatch.store.file=" + file);
                 Browser browser = Browser.open(DeviceApplication.port(stored))) {
             DeviceApplication.logIn(browser, "");
             browser.awaitText("#instances .store", "Safe");
@@ -280,7 +289,7 @@ class ConsoleBrowserTests {
             try (Connection other = DriverManager.getConnection("jdbc:sqlite:" + file + "?busy_timeout=30000");
                     Statement lock = other.createStatement()) {
                 lock.execute("BEGIN IMMEDIATE");
-                DeviceApplication.<Device>workers(stored, "devices").enlist("Ada", HEALTHY);
+                DispatchExtension.<Device>workers(stored, "devices").enlist("Ada", HEALTHY);
 
                 browser.awaitText("#instances .store", "Away");
                 browser.awaitText("#store-away", "not durable");
@@ -378,7 +387,7 @@ class ConsoleBrowserTests {
 
     @Test
     void consoleShowsStuckAndLateWorkers() {
-        Workers<Report> reports = DeviceApplication.workers(application, "reports");
+        Workers<Report> reports = workers(application, "reports");
         reports.enlist("Annual", new Report(0));
         await().until(() -> application.getBean(DeviceApplication.class).printed.getNumberOfDependents() > 0);
         reports.enlist("Monthly", new Report(0));
@@ -487,7 +496,7 @@ class ConsoleBrowserTests {
 
     @Test
     void operatorRetriesAndDiscardsMessagesAndJobs() {
-        Workers<Wallet> wallets = DeviceApplication.workers(application, "wallets");
+        Workers<Wallet> wallets = workers(application, "wallets");
         Wallets bank = application.getBean(Wallets.class);
         bank.isOpen = false;
         wallets.send("Ada", new Deposit("<b>first</b>", HUGE));
@@ -533,7 +542,7 @@ class ConsoleBrowserTests {
 
     @Test
     void kindShowsWhyCallsFailedAtAllInstances() {
-        Workers<Wallet> wallets = DeviceApplication.workers(application, "wallets");
+        Workers<Wallet> wallets = workers(application, "wallets");
         AtomicInteger calls = new AtomicInteger();
         Runnable brokenCall = () -> assertThatThrownBy(
                         () -> wallets.call("<b>" + calls.incrementAndGet() + "</b>", new Deposit("flaky", 1)))
@@ -558,9 +567,9 @@ class ConsoleBrowserTests {
 
     @Test
     void idleWorkerSaysWhyItHasNoNextTurn() {
-        try (var clock = DeviceApplication.start("--spring.main.sources=" + Alarms.class.getName());
+        try (var clock = DeviceApplication.in(dispatch).apart().run("--spring.main.sources=" + Alarms.class.getName());
                 Browser browser = Browser.open(DeviceApplication.port(clock))) {
-            Workers<List<Instant>> alarms = DeviceApplication.workers(clock, "alarms");
+            Workers<List<Instant>> alarms = workers(clock, "alarms");
             Instant time = Instant.parse("2020-01-01T09:00:00Z");
             alarms.enlist("Ada", List.of(time, time, time.plusSeconds(2)));
 
@@ -779,10 +788,9 @@ class ConsoleBrowserTests {
     }
 
     private ConfigurableApplicationContext startAnother() {
-        return DeviceApplication.start(Stream.of(
-                        "dispatch.cluster.name", "dispatch.cluster.members", "spring.main.sources")
-                .map(name -> "--" + name + "=" + application.getEnvironment().getProperty(name))
-                .toArray(String[]::new));
+        return DeviceApplication.in(dispatch)
+                .sources(Wallets.class, Parcels.class)
+                .run();
     }
 
     private Browser open(String path) {

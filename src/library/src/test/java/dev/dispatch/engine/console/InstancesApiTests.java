@@ -1,13 +1,15 @@
 package dev.dispatch.engine.console;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.test.Accessors;
-import dev.dispatch.engine.boot.DeviceApplication;
 import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.fixtures.DeviceApplication;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.member.HostName;
 import dev.dispatch.testing.Slow;
@@ -19,11 +21,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -39,6 +40,9 @@ import tools.jackson.databind.json.JsonMapper;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class InstancesApiTests {
     private static final String INSTANCES = "/dispatch/api/instances";
+
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
 
     private final Instant start = Instant.now().minusMillis(1);
     private final Path file;
@@ -56,8 +60,6 @@ class InstancesApiTests {
                 "--spring.application.version=1.0",
                 "--spring.info.build.location=" + build.toUri());
         second = start(
-                "--dispatch.cluster.name=" + setting(first, "name"),
-                "--dispatch.cluster.members=" + setting(first, "members"),
                 "--spring.application.version=", // else that of the test runner
                 "--spring.info.build.location=" + build.toUri());
         other = EngineInternals.instances(second);
@@ -66,26 +68,17 @@ class InstancesApiTests {
     }
 
     private ConfigurableApplicationContext start(String... settings) {
-        Stream<String> store = Stream.of(
-                "--logging.level.dev.dispatch.worker=info",
-                "--dispatch.store.type=sqlite",
-                "--dispatch.store.file=" + file);
-        return DeviceApplication.start(Stream.concat(store, Stream.of(settings)).toArray(String[]::new));
-    }
-
-    private static String setting(ConfigurableApplicationContext instance, String name) {
-        return instance.getEnvironment().getRequiredProperty("dispatch.cluster." + name);
-    }
-
-    @AfterAll
-    void stop() {
-        second.close();
-        first.close();
+        return DeviceApplication.in(dispatch)
+                .properties(
+                        "logging.level.dev.dispatch.worker=info",
+                        "dispatch.store.type=sqlite",
+                        "dispatch.store.file=" + file)
+                .run(settings);
     }
 
     @Test
     void eachInstanceHasItsHostVersionShareAndStore() {
-        String port = setting(second, "port");
+        String port = String.valueOf(dispatch.port() + 1);
         String host = HostName.local() + ":" + port;
 
         await().untilAsserted(() ->
@@ -146,7 +139,7 @@ class InstancesApiTests {
 
     @Test
     void workersAreSortedByInstanceUnderBothNames() {
-        Workers<DeviceApplication.Device> devices = DeviceApplication.workers(first, "devices");
+        Workers<DeviceApplication.Device> devices = workers(first, "devices");
         IntStream.range(0, 20)
                 .forEach(number -> devices.enlist("D" + number, new DeviceApplication.Device("10.0.0.1", 0)));
 

@@ -1,13 +1,15 @@
 package dev.dispatch.engine.console;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.DeviceApplication;
-import dev.dispatch.engine.boot.Wallets;
-import dev.dispatch.engine.boot.Wallets.Deposit;
-import dev.dispatch.engine.boot.Wallets.Wallet;
+import dev.dispatch.fixtures.DeviceApplication;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.Wallets;
+import dev.dispatch.fixtures.Wallets.Deposit;
+import dev.dispatch.fixtures.Wallets.Wallet;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -20,11 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,6 +49,9 @@ class MessagesApiTests {
     private static final String MAILBOX = "kinds/wallets/messages";
     private static final String DEAD = "kinds/wallets/dead-letters";
 
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final ConfigurableApplicationContext application;
     private final Workers<Wallet> wallets;
     private final Wallets bank;
@@ -54,13 +59,14 @@ class MessagesApiTests {
     private final PrometheusMeterRegistry meters;
 
     MessagesApiTests(@TempDir Path folder) {
-        application = DeviceApplication.start(
-                Wallets.ARGUMENT,
-                "--dispatch.web.role=*",
-                "--logging.level.dev.dispatch.worker=info",
-                "--dispatch.store.type=sqlite",
-                "--dispatch.store.file=" + folder.resolve("wallets.db"));
-        wallets = DeviceApplication.workers(application, "wallets");
+        application = DeviceApplication.in(dispatch)
+                .run(
+                        Wallets.ARGUMENT,
+                        "--dispatch.web.role=*",
+                        "--logging.level.dev.dispatch.worker=info",
+                        "--dispatch.store.type=sqlite",
+                        "--dispatch.store.file=" + folder.resolve("wallets.db"));
+        wallets = workers(application, "wallets");
         bank = application.getBean(Wallets.class);
         mvc = MockMvcTester.from((WebApplicationContext) application);
         meters = application.getBean(PrometheusMeterRegistry.class);
@@ -71,11 +77,6 @@ class MessagesApiTests {
         bank.isOpen = true;
         wallets.stream().toList().forEach(wallet -> wallets.terminate(wallet.name()));
         assertThat(post(DEAD + "/discard", Map.of("all", true))).hasStatusOk();
-    }
-
-    @AfterAll
-    void stop() {
-        application.close();
     }
 
     @Test

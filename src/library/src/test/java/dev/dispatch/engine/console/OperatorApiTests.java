@@ -1,10 +1,10 @@
 package dev.dispatch.engine.console;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.DeviceApplication;
-import dev.dispatch.testing.FreePorts;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
@@ -22,24 +22,21 @@ import java.net.ConnectException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.http.MediaType;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
@@ -103,8 +100,9 @@ class OperatorApiTests {
         }
     }
 
-    private final int port = FreePorts.first();
-    private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final Path folder;
 
     OperatorApiTests(@TempDir Path folder) {
@@ -114,28 +112,16 @@ class OperatorApiTests {
     }
 
     private void start() {
-        instances.add(new SpringApplicationBuilder(Application.class)
-                .registerShutdownHook(false)
+        dispatch.application(Application.class)
+                .withWebServer()
                 .properties(
-                        "spring.config.name=none",
-                        "server.address=127.0.0.1",
-                        "server.port=0",
-                        "springdoc.api-docs.enabled=false",
-                        "dispatch.cluster.name=operated-" + port,
-                        "dispatch.cluster.port=" + port,
                         "dispatch.store.type=sqlite",
                         "dispatch.store.file=" + folder.resolve("mails.db"),
                         "dispatch.web.role=*",
                         "logging.level.dev.dispatch.worker=info",
                         "dispatch.web.trace-url=https://traces.example.com/{traceId}",
                         "dispatch.workers.mails.retry-after=1h")
-                .run());
-    }
-
-    @AfterAll
-    void stop() {
-        instances.forEach(ConfigurableApplicationContext::close);
-        instances.clear();
+                .run();
     }
 
     @BeforeEach
@@ -144,7 +130,7 @@ class OperatorApiTests {
     }
 
     private Workers<Mail> mails() {
-        return DeviceApplication.workers(instances.get(0), "mails");
+        return workers(dispatch.instance(0), "mails");
     }
 
     @Test
@@ -158,7 +144,7 @@ class OperatorApiTests {
         assertThat(get(MAILS + "/reminder-1?ended=true").at("/ended/how").stringValue())
                 .isEqualTo("finished");
 
-        stop();
+        dispatch.closeInstances();
         start();
         start();
 
@@ -182,7 +168,7 @@ class OperatorApiTests {
 
         assertThat(ada.get("schedule").stringValue()).isEqualTo("Every 2 hours");
         assertThat(ada.get("stackTrace").stringValue())
-                .startsWith("java.lang.IllegalStateException\n\tat dev.dispatch.engine.console.OperatorApiTests")
+                .startsWith("java.lang.IllegalStateException\n\tat " + OperatorApiTests.class.getName())
                 .contains("Caused by: java.net.ConnectException")
                 .doesNotContain("Ada", "RunningTurn", "Thread.run");
         JsonNode attempt = ada.at("/attempts/0");
@@ -358,7 +344,7 @@ class OperatorApiTests {
     }
 
     private MockMvcTester mvc() {
-        return MockMvcTester.from((WebApplicationContext) instances.get(1));
+        return MockMvcTester.from((WebApplicationContext) dispatch.instance(1));
     }
 
     private MvcTestResult call(String address) {

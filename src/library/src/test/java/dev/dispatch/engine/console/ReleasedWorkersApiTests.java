@@ -1,17 +1,18 @@
 package dev.dispatch.engine.console;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.DeviceApplication;
-import dev.dispatch.engine.boot.DeviceApplication.Device;
-import dev.dispatch.engine.boot.DeviceApplication.Report;
 import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.boot.Wallets;
-import dev.dispatch.engine.boot.Wallets.Deposit;
-import dev.dispatch.engine.boot.Wallets.Wallet;
-import dev.dispatch.testing.FreePorts;
+import dev.dispatch.fixtures.DeviceApplication;
+import dev.dispatch.fixtures.DeviceApplication.Device;
+import dev.dispatch.fixtures.DeviceApplication.Report;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.Wallets;
+import dev.dispatch.fixtures.Wallets.Deposit;
+import dev.dispatch.fixtures.Wallets.Wallet;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.MessageFailedException;
 import dev.dispatch.worker.Workers;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.HttpMethod;
@@ -50,14 +52,16 @@ class ReleasedWorkersApiTests {
     private static final List<String> VERSIONS =
             List.of("9ad7f5fa", "5d735c8a", "962c71c0", "bd7e38c7", "5596eab3", "732c7881", "35a3e0a");
 
-    private final int port = FreePorts.first();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final Path store;
     private final ConfigurableApplicationContext application;
     private final MockMvcTester mvc;
 
     ReleasedWorkersApiTests(@TempDir Path folder) {
         store = folder.resolve("workers.db");
-        application = DeviceApplication.builder(port)
+        application = DeviceApplication.in(dispatch)
                 .run(
                         Wallets.ARGUMENT,
                         "--spring.application.version=1.0",
@@ -73,31 +77,30 @@ class ReleasedWorkersApiTests {
     }
 
     @AfterAll
-    void stop() {
+    void endTurns() {
         application.getBean(DeviceApplication.class).printed.complete(true);
         application.getBean(Wallets.class).slow.release();
-        application.close();
     }
 
     @BeforeAll
     void takeTurns() {
-        Workers<Device> devices = DeviceApplication.workers(application, "devices");
+        Workers<Device> devices = workers(application, "devices");
         devices.enlist("Healthy", new Device("10.0.0.1", 0));
         devices.enlist("Failing", new Device("10.9.0.1", 0));
-        DeviceApplication.workers(application, "reports").enlist("Running", new Report(0));
+        workers(application, "reports").enlist("Running", new Report(0));
         await().untilAsserted(() -> {
             assertThat(answer("GET /dispatch/api/workers/devices/Healthy")).contains(".lastOutcome: object");
             assertThat(answer("GET /dispatch/api/workers/devices/Failing")).contains(".lastFailure: object");
             assertThat(answer("GET /dispatch/api/workers/reports/Running")).contains(".runningSince: string");
         });
-        DeviceApplication.workers(application, "reports").enlist("Waiting", new Report(0));
+        workers(application, "reports").enlist("Waiting", new Report(0));
         await().untilAsserted(
                         () -> assertThat(answer("GET /dispatch/api/delays")).contains("[].reason: string"));
     }
 
     @BeforeAll
     void sendMessages() {
-        Workers<Wallet> wallets = DeviceApplication.workers(application, "wallets");
+        Workers<Wallet> wallets = workers(application, "wallets");
         wallets.call("Waiting", new Deposit("first", 1));
         wallets.send("Waiting", new Deposit("flaky", 2));
         wallets.send("Waiting", new Deposit("last", 3));
@@ -120,7 +123,7 @@ class ReleasedWorkersApiTests {
 
     @BeforeAll
     void failACall() {
-        Workers<Wallet> wallets = DeviceApplication.workers(application, "wallets");
+        Workers<Wallet> wallets = workers(application, "wallets");
         wallets.enlist("Called", Wallet.EMPTY);
         assertThatThrownBy(() -> wallets.call("Called", new Deposit("flaky", 6)))
                 .isInstanceOf(MessageFailedException.class);
@@ -131,7 +134,7 @@ class ReleasedWorkersApiTests {
     /** The second instance only calls, so no worker moves. */
     @BeforeAll
     void letAnInstanceLeave() {
-        DeviceApplication.builder(port)
+        DeviceApplication.in(dispatch)
                 .run("--dispatch.caller-only=true", "--dispatch.store.type=sqlite", "--dispatch.store.file=" + store)
                 .close();
         await().untilAsserted(

@@ -1,12 +1,14 @@
 package dev.dispatch.engine.console;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.boot.DeviceApplication;
-import dev.dispatch.engine.boot.DeviceApplication.Device;
 import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.fixtures.DeviceApplication;
+import dev.dispatch.fixtures.DeviceApplication.Device;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,8 +48,12 @@ class WorkersWebTests {
     private static final Device HEALTHY = new Device("10.0.0.1", 0);
     private static final Device BROKEN = new Device("10.9.<b>7</b>", 0);
 
-    private final ConfigurableApplicationContext application = DeviceApplication.start("--dispatch.web.local=true");
-    private final Workers<Device> devices = DeviceApplication.workers(application, "devices");
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
+    private final ConfigurableApplicationContext application =
+            DeviceApplication.in(dispatch).run("--dispatch.web.local=true");
+    private final Workers<Device> devices = workers(application, "devices");
     private final MockMvcTester mvc =
             MockMvcTester.create(MockMvcBuilders.webAppContextSetup((WebApplicationContext) application)
                     .build());
@@ -57,9 +64,8 @@ class WorkersWebTests {
     }
 
     @AfterAll
-    void stop() {
+    void endTurns() {
         application.getBean(DeviceApplication.class).printed.complete(true);
-        application.close();
     }
 
     @Test

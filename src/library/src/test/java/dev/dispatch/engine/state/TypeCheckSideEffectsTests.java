@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.worker.AutoConfigureTestWorkers;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.TestWorkers;
@@ -21,11 +22,11 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
-import org.springframework.boot.SpringApplication;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.core.JsonGenerator;
@@ -47,10 +48,12 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @SuppressWarnings("UnusedMethod") // Jackson calls the methods
 class TypeCheckSideEffectsTests {
-    private static final String NO_WEB = "--spring.main.web-application-type=none";
 
     /** The code of the application that has run. */
     private static final List<String> calls = new CopyOnWriteArrayList<>();
+
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
 
     @BeforeEach
     void forgetCalls() {
@@ -87,12 +90,12 @@ class TypeCheckSideEffectsTests {
 
     @Test
     void enumInASubtypeCanUseTheContextThatMainKeeps() {
-        try (ConfigurableApplicationContext context = SpringApplication.run(Helpdesk.class, NO_WEB)) {
-            Helpdesk.context = Optional.of(context);
+        ConfigurableApplicationContext context =
+                dispatch.applicationWithoutCluster(Helpdesk.class).run();
+        Helpdesk.context = Optional.of(context);
 
-            assertThat(context.getBean(Helpdesk.class).tickets().enlist("1", new Assigned(Priority.HIGH)))
-                    .isTrue();
-        }
+        assertThat(context.getBean(Helpdesk.class).tickets().enlist("1", new Assigned(Priority.HIGH)))
+                .isTrue();
     }
 
     static final class Translations {
@@ -138,11 +141,11 @@ class TypeCheckSideEffectsTests {
 
     @Test
     void labelOfAnEnumWithACreatorCanUseAClassThatARunnerPrepares() {
-        try (ConfigurableApplicationContext context = SpringApplication.run(Shop.class, NO_WEB)) {
-            assertThat(context.getBean(Shop.class).orders().enlist("1", new Order(Stage.OPEN)))
-                    .isTrue();
-            assertThat(Stage.OPEN).hasToString("Offen");
-        }
+        ConfigurableApplicationContext context =
+                dispatch.applicationWithoutCluster(Shop.class).run();
+        assertThat(context.getBean(Shop.class).orders().enlist("1", new Order(Stage.OPEN)))
+                .isTrue();
+        assertThat(Stage.OPEN).hasToString("Offen");
     }
 
     private static String note(String call) {

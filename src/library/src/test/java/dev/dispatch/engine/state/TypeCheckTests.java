@@ -14,6 +14,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.AutoConfigureTestWorkers;
 import dev.dispatch.worker.Receiver;
@@ -36,8 +37,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.ApplicationRunner;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -59,6 +58,9 @@ import tools.jackson.databind.ser.std.NullSerializer;
 class TypeCheckTests {
     private static final String LABEL = "TypeCheckTests$Stage is stored by its toString()";
     private static final String FLAG = "would lose the field isPaid";
+
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
 
     @RegisterExtension
     final LoggedWarnings warnings = new LoggedWarnings(Workers.class);
@@ -414,10 +416,9 @@ class TypeCheckTests {
         StringBuilder before = new StringBuilder();
         ApplicationRunner runner = arguments -> before.append(log.getAll());
 
-        new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
+        dispatch.applicationWithoutCluster(Application.class)
                 .properties("logging.level.dev.dispatch.worker.Workers=warn")
-                .initializers(context -> context.getBeanFactory().registerSingleton("runner", runner))
+                .singleton("runner", runner)
                 .run()
                 .close();
 

@@ -1,7 +1,8 @@
 package dev.dispatch.engine.store;
 
 import static dev.dispatch.engine.store.OpenStores.save;
-import static dev.dispatch.engine.store.TestDatabase.connect;
+import static dev.dispatch.fixtures.TestDatabase.connect;
+import static dev.dispatch.fixtures.TestDatabase.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,6 +21,7 @@ import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxRows;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.save.FencedTable.Committed;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.grid.sql.StoreException;
@@ -33,10 +35,8 @@ import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,12 +47,11 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -65,40 +64,18 @@ class ApplicationDatabaseTests {
     private static final RosterId SITES = new RosterId("sites", 5);
     private static final Duration SHORT = Duration.ofSeconds(1);
 
-    private final Deque<Runnable> cleanUps = new ArrayDeque<>();
+    @RegisterExtension
+    final OpenStores stores = new OpenStores();
 
     @TempDir
     Path folder = Path.of("");
 
-    @AfterEach
-    void close() {
-        cleanUps.forEach(Runnable::run);
-    }
-
-    private HikariDataSource pool(String url) {
-        HikariDataSource pool = ItemApplication.pool(url);
-        cleanUps.push(pool::close);
-        return pool;
-    }
-
-    private WorkerTable table(ApplicationDatabase database) {
-        WorkerTable table = TestDatabase.table(database);
-        cleanUps.push(() -> table.database().disconnect());
-        return table;
-    }
-
     private WorkerTable table(DataSource pool) {
-        return table(new ApplicationDatabase(pool));
+        return stores.table(new ApplicationDatabase(pool));
     }
 
     private WorkerTable tableThatRunsNoScripts(DataSource pool) {
         return new WorkerTable(new WorkerSchema(table(pool).database(), false), "shop");
-    }
-
-    private WorkerTable opened(DataSource pool) {
-        WorkerTable table = table(pool);
-        table.open();
-        return table;
     }
 
     /** As the loop of the store does. */
@@ -107,10 +84,6 @@ class ApplicationDatabaseTests {
             table.open();
             save(table, name);
         });
-    }
-
-    private static JdbcTemplate sql(String url) {
-        return new JdbcTemplate(connect(url));
     }
 
     private static List<String> names(String url) {
@@ -139,7 +112,7 @@ class ApplicationDatabaseTests {
         sql(url).execute("CREATE USER %s %s '%s'"
                 .formatted(user, isMysql ? "IDENTIFIED BY" : "PASSWORD", PostgresqlServer.PASSWORD));
         Stream.of(objects).forEach(object -> sql(url).execute("GRANT %s ON %s TO %s".formatted(rights, object, user)));
-        HikariDataSource pool = pool(url);
+        HikariDataSource pool = stores.pool(url);
         pool.setUsername(user);
         return pool;
     }
@@ -159,13 +132,14 @@ class ApplicationDatabaseTests {
         careful.open();
         save(careful, "Ada");
         Checkpoints.cleanUp(careful.cleanups(), Set.of(SITES), 0);
-        save(opened(pool), "Bob");
+        save(stores.opened(pool), "Bob");
 
         assertThat(names(url)).containsExactly("Ada", "Bob");
         assertThat(failure(
                         true,
                         () -> save(
-                                opened(limited(database, url, "SELECT", WorkerSchema.TABLES.toArray(String[]::new))),
+                                stores.opened(
+                                        limited(database, url, "SELECT", WorkerSchema.TABLES.toArray(String[]::new))),
                                 "Eve")))
                 .contains("the user must be allowed");
     }
@@ -187,9 +161,9 @@ class ApplicationDatabaseTests {
     @ParameterizedTest
     @DatabaseSource
     void outboxShowsCommittedRowsUntilTheirWorkersAreSaved(TestDatabase database) {
-        HikariDataSource pool = pool(database.create(folder));
+        HikariDataSource pool = stores.pool(database.create(folder));
         pool.setTransactionIsolation("TRANSACTION_READ_UNCOMMITTED");
-        WorkerTable table = opened(pool);
+        WorkerTable table = stores.opened(pool);
         OutboxInserter outbox = new OutboxInserter(table.database(), pool);
         Function<String, OutboxRow> row = name -> new OutboxRow(
                 0,
@@ -234,7 +208,7 @@ class ApplicationDatabaseTests {
     @DatabaseSource
     void missingTablesAreRefusedIfTheTeamRunsTheScripts(TestDatabase database) throws IOException {
         String url = database.create(folder);
-        WorkerTable table = tableThatRunsNoScripts(pool(url));
+        WorkerTable table = tableThatRunsNoScripts(stores.pool(url));
 
         assertThat(failure(true, table::open))
                 .startsWith(
@@ -263,12 +237,12 @@ class ApplicationDatabaseTests {
         for (int script = 1; script <= version; script++) {
             runScripts(database, url, "V" + script + "__*.sql");
         }
-        WorkerTable table = tableThatRunsNoScripts(pool(url));
+        WorkerTable table = tableThatRunsNoScripts(stores.pool(url));
 
         assertThat(failure(true, table::open))
                 .contains("outdated", "; run " + missing.formatted(database.scripts) + ", which");
 
-        save(opened(pool(url)), "Ada");
+        save(stores.opened(stores.pool(url)), "Ada");
     }
 
     @ParameterizedTest
@@ -278,9 +252,10 @@ class ApplicationDatabaseTests {
         runScripts(database, url, "*.sql");
         sql(url).execute("ALTER TABLE dispatch_workers DROP COLUMN attempts");
 
-        assertThat(failure(true, tableThatRunsNoScripts(pool(url))::open)).contains("outdated", "V2__");
+        assertThat(failure(true, tableThatRunsNoScripts(stores.pool(url))::open))
+                .contains("outdated", "V2__");
 
-        save(opened(pool(url)), "Ada");
+        save(stores.opened(stores.pool(url)), "Ada");
     }
 
     @ParameterizedTest
@@ -298,7 +273,7 @@ class ApplicationDatabaseTests {
             runScripts(database, url, "V2__*.sql");
             runScripts(database, url, "V3__*.sql");
         }
-        WorkerTable table = teamRunsScripts ? tableThatRunsNoScripts(pool(url)) : table(pool(url));
+        WorkerTable table = teamRunsScripts ? tableThatRunsNoScripts(stores.pool(url)) : table(stores.pool(url));
 
         table.open();
         loadAndSave(table, new RosterId("other", 5));
@@ -327,10 +302,10 @@ class ApplicationDatabaseTests {
     @DatabaseSource
     void startThatWasKilledHalfwayIsCompleted(TestDatabase database) {
         String url = database.create(folder);
-        save(opened(pool(url)), "Ada");
+        save(stores.opened(stores.pool(url)), "Ada");
         sql(url).execute("DROP TABLE dispatch_outbox");
 
-        opened(pool(url));
+        stores.opened(stores.pool(url));
 
         assertThat(names(url)).containsExactly("Ada");
         assertThat(sql(url).queryForList("SELECT id FROM dispatch_outbox")).isEmpty();
@@ -340,17 +315,17 @@ class ApplicationDatabaseTests {
     @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB", "H2"}) // SQLite has no schemas
     void tablesAreInTheSchemaOfThePool(TestDatabase database) {
         String url = database.create(folder);
-        save(opened(pool(url)), "Ada");
+        save(stores.opened(stores.pool(url)), "Ada");
         String schema = database == TestDatabase.H2 ? "OTHER" : "other";
         sql(url).execute("CREATE SCHEMA " + schema);
-        HikariDataSource pool = pool(url);
+        HikariDataSource pool = stores.pool(url);
         if (database == TestDatabase.MYSQL || database == TestDatabase.MARIADB) {
             pool.setCatalog(schema);
         } else {
             pool.setSchema(schema);
         }
 
-        save(opened(pool), "Bob");
+        save(stores.opened(pool), "Bob");
 
         assertThat(names(url)).containsExactly("Ada");
         assertThat(sql(url).queryForList("SELECT name FROM other.dispatch_workers", String.class))
@@ -361,11 +336,11 @@ class ApplicationDatabaseTests {
     @DatabaseSource
     void storeSavesWhileThePoolIsExhausted(TestDatabase database) throws SQLException {
         String url = database.create(folder);
-        HikariDataSource pool = pool(url);
+        HikariDataSource pool = stores.pool(url);
         pool.setMaximumPoolSize(2);
         try (Connection first = pool.getConnection();
                 Connection second = pool.getConnection()) {
-            save(opened(new LazyConnectionDataSourceProxy(pool)), "Ada");
+            save(stores.opened(new LazyConnectionDataSourceProxy(pool)), "Ada");
             assertThat(first).isNotSameAs(second);
         }
         assertThat(names(url)).containsExactly("Ada");
@@ -375,8 +350,8 @@ class ApplicationDatabaseTests {
     @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB"})
     void outageIsRetriedAlsoAtTheStart(TestDatabase database) {
         String url = database.create(folder);
-        WorkerTable running = opened(pool(url));
-        WorkerTable starting = table(pool(url));
+        WorkerTable running = stores.opened(stores.pool(url));
+        WorkerTable starting = table(stores.pool(url));
         save(running, "Ada");
 
         database.crash();
@@ -396,7 +371,7 @@ class ApplicationDatabaseTests {
     @DatabaseSource({"H2 | SHUTDOWN", "SQLITE | BEGIN EXCLUSIVE"})
     void outageOfAFileIsRetried(TestDatabase database, String accident) throws SQLException {
         String url = database.create(folder) + (database == TestDatabase.SQLITE ? "?busy_timeout=10" : "");
-        WorkerTable table = opened(pool(url));
+        WorkerTable table = stores.opened(stores.pool(url));
         save(table, "Ada");
 
         try (Connection other = connect(url).getConnection();
@@ -412,9 +387,9 @@ class ApplicationDatabaseTests {
     @ParameterizedTest
     @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB"})
     void frozenServerDoesNotBlockTheStore(TestDatabase database) {
-        HikariDataSource pool = pool(database.create(folder));
-        opened(pool); // the scripts can take longer than the short timeout
-        WorkerTable table = table(new ApplicationDatabase(pool, SHORT));
+        HikariDataSource pool = stores.pool(database.create(folder));
+        stores.opened(pool); // the scripts can take longer than the short timeout
+        WorkerTable table = stores.table(new ApplicationDatabase(pool, SHORT));
         saveInTheEnd(table, "Ada");
 
         database.freeze();
@@ -434,10 +409,10 @@ class ApplicationDatabaseTests {
     @ParameterizedTest
     @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB"})
     void serverReleasesTheLocksOfASilentConnection(TestDatabase database) {
-        HikariDataSource pool = pool(database.create(folder));
-        WorkerTable other = opened(pool);
+        HikariDataSource pool = stores.pool(database.create(folder));
+        WorkerTable other = stores.opened(pool);
         save(other, "Ada");
-        WorkerTable silent = table(new ApplicationDatabase(pool, SHORT));
+        WorkerTable silent = stores.table(new ApplicationDatabase(pool, SHORT));
 
         failure(
                 false,
@@ -453,14 +428,14 @@ class ApplicationDatabaseTests {
     @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB"})
     void storeFollowsAFailover(TestDatabase database) {
         DriverManagerDataSource address = connect(database.create(folder));
-        HikariDataSource pool = pool("");
+        HikariDataSource pool = stores.pool("");
         pool.setDataSource(address);
-        WorkerTable table = opened(pool);
+        WorkerTable table = stores.opened(pool);
         save(table, "Ada");
         // A failover keeps the name of the schema, which in MySQL is that of the database
         String promoted =
                 database == TestDatabase.POSTGRESQL ? database.create(folder) : String.valueOf(address.getUrl());
-        opened(pool(promoted));
+        stores.opened(stores.pool(promoted));
         sql(promoted).execute("DELETE FROM dispatch_workers");
 
         address.setUrl(promoted);
@@ -482,7 +457,7 @@ class ApplicationDatabaseTests {
     void wrongPasswordRefusesTheStart(TestDatabase database) {
         String url = database.create(folder);
         sql(url).execute("SELECT 1"); // the first user owns a file of H2
-        HikariDataSource pool = pool(url);
+        HikariDataSource pool = stores.pool(url);
         pool.setPassword("wrong");
 
         assertThat(failure(true, table(pool)::open))
@@ -493,7 +468,7 @@ class ApplicationDatabaseTests {
     @DatabaseSource({"MYSQL | jdbc:mysql | jdbc:mariadb", "MARIADB | jdbc:mariadb | jdbc:mysql"})
     void serverIsRecognizedBehindTheDriverOfTheOther(TestDatabase database, String own, String other) {
         String url = database.create(folder);
-        WorkerTable table = opened(pool(url.replace(own, other)));
+        WorkerTable table = stores.opened(stores.pool(url.replace(own, other)));
 
         save(table, "Ada", "ada", "🦸");
         save(table, "Ada");
@@ -511,7 +486,7 @@ class ApplicationDatabaseTests {
             Connection proxied = mock(Connection.class, delegatesTo(real));
             doReturn(greeting).when(proxied).getMetaData();
 
-            assertThat(failure(true, () -> save(opened(new SingleConnectionDataSource(proxied, true)), "Ada")))
+            assertThat(failure(true, () -> save(stores.opened(new SingleConnectionDataSource(proxied, true)), "Ada")))
                     .endsWith("in ProxySQL, set mysql-server_version");
         }
     }
@@ -522,7 +497,7 @@ class ApplicationDatabaseTests {
         "H2 | ;COLLATION=ENGLISH STRENGTH PRIMARY | has the collation ENGLISH"
     })
     void databaseThatWouldConfuseNamesIsRefused(TestDatabase database, String option, String reason) {
-        assertThat(failure(true, table(pool(database.create(folder) + option))::open))
+        assertThat(failure(true, table(stores.pool(database.create(folder) + option))::open))
                 .contains(reason);
     }
 }

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store;
 
-import static dev.dispatch.engine.store.TestDatabase.connect;
+import static dev.dispatch.fixtures.TestDatabase.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +11,8 @@ import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxRows;
 import dev.dispatch.engine.store.outbox.PendingRow;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.cluster.TaskFailures;
 import dev.dispatch.grid.roster.RosterId;
@@ -57,6 +59,10 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** The store works with the pool of an application, whatever its settings are. */
 @ExtendWith(OutputCaptureExtension.class)
 class ApplicationPoolTests {
+
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     @RegisterExtension
     final LoggedWarnings warnings = new LoggedWarnings(ApplicationDatabase.class);
 
@@ -68,7 +74,7 @@ class ApplicationPoolTests {
     }
 
     private static void openAndSave(DataSource source) {
-        WorkerTable table = TestDatabase.table(new ApplicationDatabase(source));
+        WorkerTable table = OpenStores.newTable(new ApplicationDatabase(source));
         table.open();
         save(table);
         assertThat(new WorkerQueries(table.database()).kinds()).containsExactly("sites");
@@ -90,14 +96,13 @@ class ApplicationPoolTests {
     })
     void oneConnectionWithoutAutoCommitIsEnough(TestDatabase database, boolean isLazy) {
         String url = database.create(folder);
-        try (HikariDataSource pool = ItemApplication.pool(url)) {
-            pool.setAutoCommit(false);
-            pool.setMaximumPoolSize(1);
+        HikariDataSource pool = dispatch.pool(url);
+        pool.setAutoCommit(false);
+        pool.setMaximumPoolSize(1);
 
-            openAndSave(isLazy ? new LazyConnectionDataSourceProxy(pool) : pool);
+        openAndSave(isLazy ? new LazyConnectionDataSourceProxy(pool) : pool);
 
-            assertThat(names(url, "dispatch_workers")).containsExactly("Ada");
-        }
+        assertThat(names(url, "dispatch_workers")).containsExactly("Ada");
     }
 
     /** Unlike HikariCP, some pools reset nothing. */
@@ -133,7 +138,7 @@ class ApplicationPoolTests {
         String url = PostgresqlServer.shared().createDatabase();
         PostgresqlServer.execute(url, "CREATE SCHEMA shop");
         int logged = PostgresqlServer.shared().log().length();
-        try (HikariDataSource pool = ItemApplication.pool(url)) {
+        try (HikariDataSource pool = dispatch.pool(url)) {
             pool.setAutoCommit(false);
             pool.setMaximumPoolSize(1);
             pool.setSchema("shop");
@@ -158,7 +163,7 @@ class ApplicationPoolTests {
             pool.setUsername("rotating");
             pool.setPassword("first");
             pool.setConnectionInitSql("SET search_path = shop");
-            WorkerTable table = TestDatabase.table(new ApplicationDatabase(new TransactionAwareDataSourceProxy(pool)));
+            WorkerTable table = OpenStores.newTable(new ApplicationDatabase(new TransactionAwareDataSourceProxy(pool)));
             table.open();
 
             PostgresqlServer.execute(url, "ALTER USER rotating PASSWORD 'second'");
@@ -188,33 +193,31 @@ class ApplicationPoolTests {
         JdbcTemplate sql = new JdbcTemplate(connect(url));
         String sessions =
                 "SELECT pid, query FROM pg_stat_activity WHERE datname = current_database() AND backend_type = 'client backend' AND pid <> pg_backend_pid()";
-        try (HikariDataSource pool = ItemApplication.pool(url)) {
-            WorkerStore store = WorkerStore.open(
-                            isApplication
-                                    ? TestSettings.of()
-                                    : TestSettings.of(
-                                            "dispatch.store.url=" + url,
-                                            "dispatch.store.username=" + PostgresqlServer.USER,
-                                            "dispatch.store.password=" + PostgresqlServer.PASSWORD),
-                            isApplication ? new StaticListableBeanFactory(Map.of("pool", pool)) : null,
-                            new TaskFailures(Meters.NONE))
-                    .orElseThrow();
-            List<Map<String, Object>> before = sql.queryForList(sessions);
+        HikariDataSource pool = dispatch.pool(url);
+        WorkerStore store = WorkerStore.open(
+                        isApplication
+                                ? TestSettings.of()
+                                : TestSettings.of(
+                                        "dispatch.store.url=" + url,
+                                        "dispatch.store.username=" + PostgresqlServer.USER,
+                                        "dispatch.store.password=" + PostgresqlServer.PASSWORD),
+                        isApplication ? new StaticListableBeanFactory(Map.of("pool", pool)) : null,
+                        new TaskFailures(Meters.NONE))
+                .orElseThrow();
+        List<Map<String, Object>> before = sql.queryForList(sessions);
 
-            assertThat(store.reader().listEnded("sites", "", 0, 0, 10).matching())
-                    .isZero();
+        assertThat(store.reader().listEnded("sites", "", 0, 0, 10).matching()).isZero();
 
-            await().untilAsserted(() ->
-                    assertThat(sql.queryForList(sessions)).hasSize(1).isSubsetOf(before));
-            store.close();
-        }
+        await().untilAsserted(
+                        () -> assertThat(sql.queryForList(sessions)).hasSize(1).isSubsetOf(before));
+        store.close();
     }
 
     @Test
     void lookupOfEndsDoesNotJoinTheTransactionOfItsCaller() {
         DataSource database = connect(TestDatabase.H2.create(folder));
         WorkerTable table =
-                TestDatabase.table(new ApplicationDatabase(new TransactionAwareDataSourceProxy(database) {}));
+                OpenStores.newTable(new ApplicationDatabase(new TransactionAwareDataSourceProxy(database) {}));
         table.open();
         StoreReader reader = new StoreReader(table.database(), table.database());
         save(table);
@@ -232,7 +235,7 @@ class ApplicationPoolTests {
     void proxyThatChoosesTheSchemaIsNotBypassed() {
         String url = PostgresqlServer.shared().createDatabase();
         PostgresqlServer.execute(url, "CREATE SCHEMA shop");
-        try (HikariDataSource pool = ItemApplication.pool(url)) {
+        try (HikariDataSource pool = dispatch.pool(url)) {
             UserCredentialsDataSourceAdapter adapter = new UserCredentialsDataSourceAdapter();
             adapter.setTargetDataSource(pool);
             adapter.setSchema("shop");
@@ -254,7 +257,7 @@ class ApplicationPoolTests {
                 return connection;
             }
         }) {
-            ItemApplication.pool(url).copyStateTo(pool);
+            dispatch.pool(url).copyStateTo(pool);
             openAndSave(pool);
         }
 
@@ -263,49 +266,47 @@ class ApplicationPoolTests {
 
     @Test
     void changeAfterACommitNeedsNoSecondConnection() {
-        try (HikariDataSource pool = ItemApplication.pool(TestDatabase.SQLITE.create(folder))) {
-            pool.setMaximumPoolSize(1);
-            pool.setAutoCommit(false);
-            WorkerTable table = TestDatabase.table(new ApplicationDatabase(pool));
-            table.open();
-            OutboxInserter outbox = new OutboxInserter(table.database(), pool);
-            RosterId sites = new RosterId("sites", 5);
-            OutboxRow row = new OutboxRow(0, sites, OutboxRow.Operation.RUN, 1, "Ada", null, null);
+        HikariDataSource pool = dispatch.pool(TestDatabase.SQLITE.create(folder));
+        pool.setMaximumPoolSize(1);
+        pool.setAutoCommit(false);
+        WorkerTable table = OpenStores.newTable(new ApplicationDatabase(pool));
+        table.open();
+        OutboxInserter outbox = new OutboxInserter(table.database(), pool);
+        RosterId sites = new RosterId("sites", 5);
+        OutboxRow row = new OutboxRow(0, sites, OutboxRow.Operation.RUN, 1, "Ada", null, null);
 
-            new TransactionTemplate(new JdbcTransactionManager(pool)).executeWithoutResult(status -> {
-                outbox.add(row);
-                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                    @Override
-                    public void afterCompletion(int outcome) {
-                        outbox.addBehindOthers(row);
-                    }
-                });
+        new TransactionTemplate(new JdbcTransactionManager(pool)).executeWithoutResult(status -> {
+            outbox.add(row);
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int outcome) {
+                    outbox.addBehindOthers(row);
+                }
             });
+        });
 
-            assertThat(OutboxRows.of(table.database(), sites)).first().matches(PendingRow::isFollowed);
-        }
+        assertThat(OutboxRows.of(table.database(), sites)).first().matches(PendingRow::isFollowed);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"jdbc:h2:mem:", "jdbc:h2:mem:shop", "jdbc:sqlite::memory:"})
     void databaseInMemoryIsThatOfThePool(String url) {
-        try (HikariDataSource pool = ItemApplication.pool(url)) {
-            pool.setMaximumPoolSize(1);
-            JdbcTemplate sql = new JdbcTemplate(pool);
-            sql.execute("CREATE TABLE invoices (id INTEGER)");
-            openAndSave(pool);
-            assertThat(sql.queryForList("SELECT name FROM dispatch_workers", String.class))
-                    .containsExactly("Ada");
-        }
+        HikariDataSource pool = dispatch.pool(url);
+        pool.setMaximumPoolSize(1);
+        JdbcTemplate sql = new JdbcTemplate(pool);
+        sql.execute("CREATE TABLE invoices (id INTEGER)");
+        openAndSave(pool);
+        assertThat(sql.queryForList("SELECT name FROM dispatch_workers", String.class))
+                .containsExactly("Ada");
     }
 
     @Test
     void storeThatWaitsForAPoolNamesIt(CapturedOutput output) throws SQLException {
-        try (HikariDataSource pool = ItemApplication.pool(TestDatabase.SQLITE.create(folder))) {
+        try (HikariDataSource pool = dispatch.pool(TestDatabase.SQLITE.create(folder))) {
             pool.setPoolName("orders");
             pool.setMaximumPoolSize(1);
             pool.setConnectionTimeout(1_100);
-            WorkerTable table = TestDatabase.table(new ApplicationDatabase(pool));
+            WorkerTable table = OpenStores.newTable(new ApplicationDatabase(pool));
             table.open();
             try (Connection taken = pool.getConnection()) {
                 assertThatThrownBy(() -> save(table))
@@ -327,7 +328,7 @@ class ApplicationPoolTests {
         String url = database.create(folder);
         openAndSave(connect(url));
         try (Connection connection = connect(url).getConnection()) {
-            WorkerTable table = TestDatabase.table(
+            WorkerTable table = OpenStores.newTable(
                     new ApplicationDatabase(new SingleConnectionDataSource(connection, true), Duration.ofSeconds(1)));
             database.freeze();
             try {
@@ -342,8 +343,8 @@ class ApplicationPoolTests {
     @Slow
     void saveWaitsForAnotherOneAlsoIfThePoolIsSerializable() throws SQLException {
         String url = PostgresqlServer.shared().createDatabase();
-        try (HikariDataSource pool = ItemApplication.pool(url);
-                Connection other = connect(url).getConnection();
+        HikariDataSource pool = dispatch.pool(url);
+        try (Connection other = connect(url).getConnection();
                 Statement update = other.createStatement()) {
             pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
             pool.setMaximumPoolSize(2);
@@ -367,7 +368,7 @@ class ApplicationPoolTests {
     void instancesCreateTheTablesAtTheSameTime(TestDatabase database) {
         String url = database.create(folder);
         Runnable start =
-                () -> TestDatabase.table(new ApplicationDatabase(connect(url))).open();
+                () -> OpenStores.newTable(new ApplicationDatabase(connect(url))).open();
 
         Stream.generate(() -> CompletableFuture.runAsync(start, new SimpleAsyncTaskExecutor()))
                 .limit(3)

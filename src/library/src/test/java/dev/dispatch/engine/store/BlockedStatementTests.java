@@ -1,13 +1,14 @@
 package dev.dispatch.engine.store;
 
 import static dev.dispatch.engine.store.OpenStores.save;
-import static dev.dispatch.engine.store.OpenStores.sql;
-import static dev.dispatch.engine.store.TestDatabase.connect;
+import static dev.dispatch.fixtures.TestDatabase.connect;
+import static dev.dispatch.fixtures.TestDatabase.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.testing.DatabaseSource;

@@ -1,6 +1,8 @@
 package dev.dispatch.engine.store;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.fixtures.InstanceBuilder;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
 import java.time.Instant;
@@ -11,9 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
@@ -35,9 +35,8 @@ class BookingApplication {
     record Reminder(long visit, long bookedAt) {}
 
     public static void main(String[] arguments) {
-        new SpringApplicationBuilder(BookingApplication.class)
-                .web(WebApplicationType.NONE)
-                .properties("spring.config.name=none", "dispatch.store.type=application")
+        new InstanceBuilder(BookingApplication.class)
+                .properties("dispatch.store.type=application")
                 .run(arguments);
     }
 
@@ -47,7 +46,7 @@ class BookingApplication {
 
     @Bean
     HikariDataSource pool(@Value("${url}") String url) {
-        return ItemApplication.pool(url);
+        return TestDatabase.newPool(url);
     }
 
     @Bean

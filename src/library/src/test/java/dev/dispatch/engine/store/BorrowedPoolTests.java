@@ -1,8 +1,12 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ItemApplication;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.Slow;
@@ -17,9 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -46,39 +50,39 @@ class BorrowedPoolTests {
         }
     }
 
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     @ParameterizedTest
     @DatabaseSource
     void messageWithAKeyCreatesItsWorkerAndCountsOnce(TestDatabase database, @TempDir Path folder) {
-        try (HikariDataSource pool = ItemApplication.pool(database.create(folder));
-                ConfigurableApplicationContext instance = ItemApplication.on(new DelegatingDataSource(pool) {})
-                        .web(WebApplicationType.NONE)
-                        .sources(Accounts.class)
-                        .run()) {
-            @SuppressWarnings("unchecked") // the name of the bean says its kind
-            Workers<Long> accounts = instance.getBean("accountsWorkers", Workers.class);
-            var transaction = new TransactionTemplate(new JdbcTransactionManager(instance.getBean(DataSource.class)));
-            List<String> names = IntStream.range(0, 30)
-                    .mapToObj(number -> "Customer " + number)
-                    .toList();
-            AtomicInteger begun = new AtomicInteger();
-            CompletableFuture<Boolean> poolIsFull = new CompletableFuture<>();
+        HikariDataSource pool = dispatch.pool(database.create(folder));
+        ConfigurableApplicationContext instance = ItemApplication.in(dispatch)
+                .storingIn(new DelegatingDataSource(pool) {})
+                .sources(Accounts.class)
+                .run();
+        Workers<Long> accounts = workers(instance, "accounts");
+        var transaction = new TransactionTemplate(new JdbcTransactionManager(instance.getBean(DataSource.class)));
+        List<String> names =
+                IntStream.range(0, 30).mapToObj(number -> "Customer " + number).toList();
+        AtomicInteger begun = new AtomicInteger();
+        CompletableFuture<Boolean> poolIsFull = new CompletableFuture<>();
 
-            names.stream()
-                    .map(name -> new SimpleAsyncTaskExecutor()
-                            .submitCompletable(() -> transaction.executeWithoutResult(status -> {
-                                if (begun.incrementAndGet() == CONNECTIONS) {
-                                    poolIsFull.complete(true);
-                                }
-                                assertThat(poolIsFull).succeedsWithin(PatientWaits.LIMIT);
-                                accounts.send(name, new Deposit("payment", 100));
-                                accounts.send(name, new Deposit("payment", 100));
-                            })))
-                    .toList()
-                    .forEach(CompletableFuture::join);
+        names.stream()
+                .map(name -> new SimpleAsyncTaskExecutor()
+                        .submitCompletable(() -> transaction.executeWithoutResult(status -> {
+                            if (begun.incrementAndGet() == CONNECTIONS) {
+                                poolIsFull.complete(true);
+                            }
+                            assertThat(poolIsFull).succeedsWithin(PatientWaits.LIMIT);
+                            accounts.send(name, new Deposit("payment", 100));
+                            accounts.send(name, new Deposit("payment", 100));
+                        })))
+                .toList()
+                .forEach(CompletableFuture::join);
 
-            assertThat(names)
-                    .map(name -> accounts.call(name, new Deposit("last", 1)))
-                    .containsOnly(101L);
-        }
+        assertThat(names)
+                .map(name -> accounts.call(name, new Deposit("last", 1)))
+                .containsOnly(101L);
     }
 }

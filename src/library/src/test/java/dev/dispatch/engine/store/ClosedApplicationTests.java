@@ -1,11 +1,16 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.store.ItemApplication.Item;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.InstanceBuilder;
+import dev.dispatch.fixtures.ItemApplication;
+import dev.dispatch.fixtures.ItemApplication.Item;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.FreePorts;
@@ -18,9 +23,9 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
@@ -36,7 +41,9 @@ class ClosedApplicationTests {
     private static final String POSTGRESQL_SESSIONS =
             "pg_stat_activity WHERE datname = current_database() AND backend_type = 'client backend'";
 
-    private final int port = FreePorts.first();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final Path folder;
 
     ClosedApplicationTests(@TempDir Path folder) {
@@ -45,7 +52,7 @@ class ClosedApplicationTests {
 
     @Test
     void applicationWithoutAStoreLeavesNothing() {
-        assertLeavesNoThreadOrPort(() -> useAndClose(ItemApplication.alone()));
+        assertLeavesNoThreadOrPort(() -> useAndClose(ItemApplication.withConsole(dispatch)));
     }
 
     @Test
@@ -60,7 +67,7 @@ class ClosedApplicationTests {
     void storeWithAUrlLeavesNothing() {
         String url = TestDatabase.POSTGRESQL.create(folder);
 
-        assertLeavesNoThreadOrPort(() -> useAndClose(ItemApplication.alone()
+        assertLeavesNoThreadOrPort(() -> useAndClose(ItemApplication.withConsole(dispatch)
                 .properties(
                         "dispatch.store.url=" + url,
                         "dispatch.store.username=" + PostgresqlServer.USER,
@@ -75,9 +82,11 @@ class ClosedApplicationTests {
         String url = database.create(folder);
 
         assertLeavesNoThreadOrPort(() -> {
-            try (HikariDataSource pool = ItemApplication.pool(url)) {
-                assertRefused(ItemApplication.on(pool).properties("dispatch.store.initialize-schema=false"));
-                useAndClose(ItemApplication.on(pool));
+            try (HikariDataSource pool = dispatch.pool(url)) {
+                assertRefused(ItemApplication.withConsole(dispatch)
+                        .storingIn(pool)
+                        .properties("dispatch.store.initialize-schema=false"));
+                useAndClose(ItemApplication.withConsole(dispatch).storingIn(pool));
             }
         });
 
@@ -91,23 +100,19 @@ class ClosedApplicationTests {
         assertLeavesNoThreadOrPort(() -> assertRefused(withFile(belowAFile)));
     }
 
-    private static SpringApplicationBuilder withFile(Path file) {
-        return ItemApplication.alone().properties("dispatch.store.type=sqlite", "dispatch.store.file=" + file);
+    private InstanceBuilder withFile(Path file) {
+        return ItemApplication.withConsole(dispatch)
+                .properties("dispatch.store.type=sqlite", "dispatch.store.file=" + file);
     }
 
-    private ConfigurableApplicationContext start(SpringApplicationBuilder application) {
-        return application.run("--dispatch.cluster.port=" + port, "--dispatch.cluster.members=127.0.0.1:" + port);
-    }
-
-    private void assertRefused(SpringApplicationBuilder application) {
-        assertThatThrownBy(() -> start(application)).hasRootCauseInstanceOf(StartRefusedException.class);
+    private static void assertRefused(InstanceBuilder application) {
+        assertThatThrownBy(application::run).hasRootCauseInstanceOf(StartRefusedException.class);
     }
 
     /** Also starts the threads that exist only on demand: those of turns, and those of the console's queries. */
-    private void useAndClose(SpringApplicationBuilder application) {
-        try (ConfigurableApplicationContext instance = start(application)) {
-            @SuppressWarnings("unchecked") // the only kind
-            Workers<Item> items = instance.getBean(Workers.class);
+    private void useAndClose(InstanceBuilder application) {
+        try (ConfigurableApplicationContext instance = application.run()) {
+            Workers<Item> items = workers(instance, "items");
             items.onCommit().enlist("Ada", new Item("every", 3_600_000, 0, 0));
             await().until(() -> items.stream().anyMatch(worker -> worker.state().count() > 0));
             MockMvcTester console = MockMvcTester.from((WebApplicationContext) instance);
@@ -115,7 +120,7 @@ class ClosedApplicationTests {
                     .hasStatusOk();
             assertThat(console.get().uri("/dispatch/api/workers")).hasStatusOk();
             assertThat(console.get().uri("/dispatch/api/instances")).hasStatusOk();
-            assertThat(FreePorts.isFree(port)).isFalse();
+            assertThat(FreePorts.isFree(dispatch.port())).isFalse();
         }
     }
 
@@ -129,7 +134,7 @@ class ClosedApplicationTests {
                 .filteredOn(thread -> group.parentOf(thread.getThreadGroup()))
                 .extracting(Thread::getName)
                 .allMatch(SHARED.asMatchPredicate()));
-        assertThat(FreePorts.isFree(port)).isTrue();
+        assertThat(FreePorts.isFree(dispatch.port())).isTrue();
     }
 
     private static void assertNoOtherSession(String url, String sessions) {

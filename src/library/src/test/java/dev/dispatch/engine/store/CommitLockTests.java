@@ -3,8 +3,8 @@ package dev.dispatch.engine.store;
 import static dev.dispatch.engine.store.Checkpoints.checkpoint;
 import static dev.dispatch.engine.store.Checkpoints.mark;
 import static dev.dispatch.engine.store.OpenStores.SITES;
-import static dev.dispatch.engine.store.OpenStores.sql;
 import static dev.dispatch.engine.store.SaveTransactionTests.inBackground;
+import static dev.dispatch.fixtures.TestDatabase.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +14,7 @@ import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.store.save.FencedTable.Committed;
 import dev.dispatch.engine.store.save.FencedTable.Outcome;
 import dev.dispatch.engine.store.save.FencedTable.StaleEpoch;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.StatementPipeline;
@@ -117,7 +118,7 @@ class CommitLockTests {
                     .hasCauseInstanceOf(StoreException.class)
                     .hasMessageNotContaining("no answer within");
         }
-        assertThat(OpenStores.names(url, "dispatch_workers")).containsExactly("Ada");
+        assertThat(TestDatabase.names(url, "dispatch_workers")).containsExactly("Ada");
     }
 
     /** The saves overlap, and the second one must not overtake the waiting update. */

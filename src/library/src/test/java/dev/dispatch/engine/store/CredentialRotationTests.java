@@ -1,14 +1,16 @@
 package dev.dispatch.engine.store;
 
-import static dev.dispatch.engine.store.OpenStores.names;
 import static dev.dispatch.engine.store.OpenStores.save;
-import static dev.dispatch.engine.store.OpenStores.sql;
-import static dev.dispatch.engine.store.TestDatabase.connect;
+import static dev.dispatch.fixtures.DispatchExtension.workers;
+import static dev.dispatch.fixtures.TestDatabase.connect;
+import static dev.dispatch.fixtures.TestDatabase.names;
+import static dev.dispatch.fixtures.TestDatabase.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
+import dev.dispatch.fixtures.ItemApplication;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
@@ -16,7 +18,6 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** The connections beside a pool of HikariCP are replaced as those in the pool are. */
@@ -40,15 +41,14 @@ class CredentialRotationTests {
     }
 
     @Test
-    @SuppressWarnings("unchecked")
     void savesAndHeartbeatsGoOnAfterTheOldUserIsDropped() {
         stores.opened(connect(url));
         AtomicReference<Credentials> secret = new AtomicReference<>(createUser());
         HikariDataSource pool = stores.pool(url);
         pool.setCredentialsProvider(secret::get);
         try (ConfigurableApplicationContext application =
-                ItemApplication.on(pool).web(WebApplicationType.NONE).run()) {
-            Workers<ItemApplication.Item> items = application.getBean(Workers.class);
+                ItemApplication.in(stores).storingIn(pool).run()) {
+            Workers<ItemApplication.Item> items = workers(application, "items");
             items.enlist("Ada", new ItemApplication.Item("at", 0, 0, 0));
 
             sql(url).execute("DROP OWNED BY %1$s; DROP USER %1$s"

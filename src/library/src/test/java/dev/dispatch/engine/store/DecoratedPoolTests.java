@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store;
 
-import static dev.dispatch.engine.store.OpenStores.names;
 import static dev.dispatch.engine.store.OpenStores.save;
+import static dev.dispatch.fixtures.TestDatabase.names;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 

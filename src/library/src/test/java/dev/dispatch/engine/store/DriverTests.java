@@ -2,6 +2,7 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.cluster.TaskFailures;
 import dev.dispatch.grid.settings.DispatchProperties;

@@ -1,19 +1,21 @@
 package dev.dispatch.engine.store;
 
-import static dev.dispatch.engine.store.CounterApplication.ASLEEP;
-import static dev.dispatch.engine.store.CounterApplication.BUSY;
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.hazelcast.core.Hazelcast;
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.store.CounterApplication.Counter;
+import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;
-import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -21,9 +23,8 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
-import java.util.ArrayDeque;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -41,13 +43,16 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -60,10 +65,42 @@ import tools.jackson.databind.json.JsonMapper;
 class DurableCallsTests {
     private static final String MODE = "--dispatch.store.acknowledge=";
     private static final String NOT_DURABLE = "not durable";
+    private static final Counter ASLEEP = new Counter(false, 0, 0);
+    private static final Counter BUSY = new Counter(true, 0, 0);
 
-    private final int port = FreePorts.first();
-    private final Deque<ConfigurableApplicationContext> instances = new ArrayDeque<>();
-    private final HikariDataSource pool = ItemApplication.pool("");
+    record Counter(boolean busy, long turns, long updates) {
+        Counter updated() {
+            return new Counter(busy, turns, updates + 1);
+        }
+    }
+
+    /** Its workers count their turns. */
+    @EnableAutoConfiguration
+    static class Application {
+        /** What each turn does besides counting. */
+        volatile Consumer<Turn> work = turn -> {};
+
+        @Bean
+        Worker<Counter> counters() {
+            return new Worker<>() {
+                @Override
+                public Counter turn(Counter counter, Turn turn) {
+                    work.accept(turn);
+                    return new Counter(counter.busy(), counter.turns() + 1, counter.updates());
+                }
+
+                @Override
+                public Schedule schedule(Counter counter) {
+                    return counter.busy() ? Schedule.every(Duration.ofMillis(100)) : Schedule.never();
+                }
+            };
+        }
+    }
+
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
+    private final HikariDataSource pool = dispatch.pool("");
     private final JdbcTemplate sql = new JdbcTemplate(pool);
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private volatile boolean isAway;
@@ -83,11 +120,9 @@ class DurableCallsTests {
     Path folder;
 
     @AfterEach
-    void stop() {
+    void endOutageAndCalls() {
         isAway = false;
         threads.shutdownNow();
-        instances.descendingIterator().forEachRemaining(ConfigurableApplicationContext::close);
-        pool.close();
     }
 
     /** The checks share an application, because its start takes most of the time. */
@@ -132,7 +167,7 @@ class DurableCallsTests {
 
     private void assertFirstTurnSeesItsRowAndTheRowOfAWorkerThatItEnlists(Workers<Counter> counters) {
         Queue<List<Optional<Counter>>> seen = new ConcurrentLinkedQueue<>();
-        bean(CounterApplication.class).work = turn -> {
+        bean(Application.class).work = turn -> {
             Optional<Counter> own = stored(turn.name());
             String child = "Child of " + turn.name();
             counters.enlist(child, ASLEEP);
@@ -152,7 +187,7 @@ class DurableCallsTests {
         Workers<Counter> counters = start(pool, "--dispatch.workers.counters.limit=1");
         counters.enlist("Total", ASLEEP);
         Queue<Boolean> wasStored = new ConcurrentLinkedQueue<>();
-        bean(CounterApplication.class).work = turn -> {
+        bean(Application.class).work = turn -> {
             Counter total = counters.update("Total", Counter::updated);
             boolean hasTotal = stored("Total").equals(Optional.of(total));
             counters.pause(turn.name());
@@ -194,7 +229,7 @@ class DurableCallsTests {
         Workers<Counter> counters = startTwo(borrowed);
 
         isAway = true;
-        killSecondMember();
+        EngineInternals.crash(dispatch.instance(1));
 
         await().until(() -> health("cluster/trouble").contains("database"));
         await().untilAsserted(() -> {
@@ -206,17 +241,6 @@ class DurableCallsTests {
         isAway = false;
         await().until(() -> health("cluster/trouble").equals("none"));
         assertThat(counters.enlist("Ada", ASLEEP)).isTrue();
-    }
-
-    private void killSecondMember() {
-        Hazelcast.getAllHazelcastInstances().stream()
-                .filter(member -> member.getConfig().getClusterName().contains("counters-" + port))
-                .filter(member ->
-                        member.getCluster().getLocalMember().getAddress().getPort() != port)
-                .findAny()
-                .orElseThrow()
-                .getLifecycleService()
-                .terminate();
     }
 
     @Test
@@ -337,7 +361,7 @@ class DurableCallsTests {
         AtomicLong updates = new AtomicLong();
         List<Future<?>> callers = new ArrayList<>();
         for (int caller = 0; caller < 8; caller++) {
-            Workers<Counter> own = counters(caller % 2 == 0 ? instances.getFirst() : instances.getLast());
+            Workers<Counter> own = counters(dispatch.instance(caller % 2));
             callers.add(threads.submit(() -> {
                 while (!isOver.get()) {
                     own.update("Ada", Counter::updated);
@@ -364,8 +388,10 @@ class DurableCallsTests {
     }
 
     private Workers<Counter> start(DataSource database, String... arguments) {
-        instances.add(CounterApplication.start(database, port, arguments));
-        return counters(instances.getLast());
+        return counters(dispatch.application(Application.class)
+                .storingIn(database)
+                .properties("logging.level.dev.dispatch=warn")
+                .run(arguments));
     }
 
     /** Returns the workers of the first instance, when the second has taken its share. */
@@ -377,13 +403,12 @@ class DurableCallsTests {
         return counters;
     }
 
-    @SuppressWarnings("unchecked") // the application has one kind
     private static Workers<Counter> counters(ConfigurableApplicationContext instance) {
-        return instance.getBean(Workers.class);
+        return workers(instance, "counters");
     }
 
     private <T> T bean(Class<T> type) {
-        return instances.getFirst().getBean(type);
+        return dispatch.instance(0).getBean(type);
     }
 
     private double durableGauge() {
@@ -391,7 +416,7 @@ class DurableCallsTests {
     }
 
     private String health(String detail) {
-        HealthIndicator indicator = instances.getFirst().getBean("dispatchHealthIndicator", HealthIndicator.class);
+        HealthIndicator indicator = dispatch.instance(0).getBean("dispatchHealthIndicator", HealthIndicator.class);
         return JsonMapper.shared()
                 .valueToTree(indicator.health())
                 .requiredAt("/details/" + detail)

@@ -3,10 +3,11 @@ package dev.dispatch.engine.store;
 import static dev.dispatch.engine.store.Checkpoints.checkpoint;
 import static dev.dispatch.engine.store.Checkpoints.workers;
 import static dev.dispatch.engine.store.OpenStores.SITES;
-import static dev.dispatch.engine.store.OpenStores.sql;
+import static dev.dispatch.fixtures.TestDatabase.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.sql.ConnectionPool;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;
@@ -40,7 +41,7 @@ class EmbeddedDatabaseCommitsTests {
 
         PostgresqlServer.execute(url, "SHUTDOWN IMMEDIATELY");
 
-        assertThat(OpenStores.names(url, "dispatch_workers")).containsExactly("Ada");
+        assertThat(TestDatabase.names(url, "dispatch_workers")).containsExactly("Ada");
     }
 
     @Test

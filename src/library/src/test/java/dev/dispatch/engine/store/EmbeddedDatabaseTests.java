@@ -1,15 +1,16 @@
 package dev.dispatch.engine.store;
 
-import static dev.dispatch.engine.store.OpenStores.names;
 import static dev.dispatch.engine.store.OpenStores.save;
-import static dev.dispatch.engine.store.OpenStores.sql;
-import static dev.dispatch.engine.store.TestDatabase.connect;
+import static dev.dispatch.fixtures.TestDatabase.connect;
+import static dev.dispatch.fixtures.TestDatabase.names;
+import static dev.dispatch.fixtures.TestDatabase.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.grid.sql.EmbeddedDatabaseCheck;
 import dev.dispatch.testing.LoggedWarnings;

@@ -3,6 +3,8 @@ package dev.dispatch.engine.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ItemApplication;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Turn;
@@ -10,10 +12,9 @@ import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 
 /** Follow-ups and keys in a store that is not the database of the application. */
 @Slow
@@ -49,19 +50,20 @@ class FollowUpChainTests {
         }
     }
 
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     @Test
     void saveWakesTheTargetsOfItsFollowUpsAndStoresTheKeys(@TempDir Path folder) {
-        try (ConfigurableApplicationContext instance = ItemApplication.alone()
-                .initializers((GenericApplicationContext context) -> context.registerBean("counters", Counter.class))
-                .web(WebApplicationType.NONE)
-                .run("--dispatch.store.type=sqlite", "--dispatch.store.file=" + folder.resolve("workers.db"))) {
-            Workers<Count> counters = instance.getBean(Counter.class).counters;
+        ConfigurableApplicationContext instance = ItemApplication.in(dispatch)
+                .beans(context -> context.registerBean("counters", Counter.class))
+                .run("--dispatch.store.type=sqlite", "--dispatch.store.file=" + folder.resolve("workers.db"));
+        Workers<Count> counters = instance.getBean(Counter.class).counters;
 
-            counters.send("First", new Hop(HOPS, "chain"));
+        counters.send("First", new Hop(HOPS, "chain"));
 
-            await().until(() -> counters.find("Link 0").isPresent());
-            assertThat(counters.call("First", new Hop(0, "chain"))).isEqualTo(new Count(1));
-            assertThat(counters.call("First", new Hop(0, "other"))).isEqualTo(new Count(2));
-        }
+        await().until(() -> counters.find("Link 0").isPresent());
+        assertThat(counters.call("First", new Hop(0, "chain"))).isEqualTo(new Count(1));
+        assertThat(counters.call("First", new Hop(0, "other"))).isEqualTo(new Count(2));
     }
 }

@@ -1,10 +1,12 @@
 package dev.dispatch.engine.store;
 
-import static dev.dispatch.engine.store.OpenStores.sql;
+import static dev.dispatch.fixtures.TestDatabase.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.fixtures.ItemApplication;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PatientWaits;
@@ -20,7 +22,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
@@ -94,8 +95,8 @@ class FullServerTests {
         HikariDataSource pool = poolAtItsLimit(database.create(Path.of("")), 10);
 
         CompletableFuture<Void> startAndStop = new SimpleAsyncTaskExecutor()
-                .submitCompletable(() -> ItemApplication.on(pool)
-                        .web(WebApplicationType.NONE)
+                .submitCompletable(() -> ItemApplication.in(stores)
+                        .storingIn(pool)
                         .run("--dispatch.cluster.discovery=database", "--logging.level.dev.dispatch.engine.store=warn")
                         .close());
 

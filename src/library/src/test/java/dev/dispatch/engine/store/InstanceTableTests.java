@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.store.InstanceTable.Identity;
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;
+import dev.dispatch.testing.Slow;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class InstanceTableTests {
     @RegisterExtension
@@ -32,5 +35,20 @@ class InstanceTableTests {
                 .singleElement()
                 .returns(true, InstanceRow::isStopping)
                 .returns(self, InstanceRow::identity);
+    }
+
+    @ParameterizedTest
+    @Slow
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "jdbc:postgresql://db:5432/shop?ssl=true | db",
+                "jdbc:postgresql://a,[::1]:5433/shop | a [::1]",
+                "jdbc:mysql://user:secret@10.0.0.7/shop | 10.0.0.7",
+                "jdbc:mariadb://address=(host=db)(port=3307)(type=primary)/shop | db",
+                "jdbc:sqlite:data/shop.db | ''"
+            })
+    void serversAreReadFromTheUrl(String url, String hosts) {
+        assertThat(String.join(" ", InstanceTable.hosts(url))).isEqualTo(hosts);
     }
 }

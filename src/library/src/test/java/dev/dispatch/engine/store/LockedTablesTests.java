@@ -1,11 +1,15 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.store.BorrowedPoolTests.Accounts;
 import dev.dispatch.engine.store.BorrowedPoolTests.Deposit;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ItemApplication;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;
@@ -16,9 +20,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -30,20 +34,21 @@ class LockedTablesTests {
     private static final String BLOCKED_LOOKUPS =
             "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock' AND query LIKE '%SELECT digest, kind, expires_at%'";
 
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     @ParameterizedTest
     @DatabaseSource({"POSTGRESQL | false", "POSTGRESQL | true"})
     void messageWithAKeyHasCreatedItsWorkerWhenTheSendReturns(
             TestDatabase database, boolean borrowsConnections, @TempDir Path folder) throws SQLException {
-        try (HikariDataSource pool = ItemApplication.pool(database.create(folder));
-                ConfigurableApplicationContext instance = ItemApplication.on(
-                                borrowsConnections ? new DelegatingDataSource(pool) {} : pool)
-                        .web(WebApplicationType.NONE)
-                        .sources(Accounts.class)
-                        .run();
-                Connection migration = pool.getConnection();
+        HikariDataSource pool = dispatch.pool(database.create(folder));
+        ConfigurableApplicationContext instance = ItemApplication.in(dispatch)
+                .storingIn(borrowsConnections ? new DelegatingDataSource(pool) {} : pool)
+                .sources(Accounts.class)
+                .run();
+        try (Connection migration = pool.getConnection();
                 Statement statement = migration.createStatement()) {
-            @SuppressWarnings("unchecked") // the name of the bean says its kind
-            Workers<Long> accounts = instance.getBean("accountsWorkers", Workers.class);
+            Workers<Long> accounts = workers(instance, "accounts");
             accounts.enlist("Ada", 0L);
             migration.setAutoCommit(false);
             statement.execute("LOCK TABLE dispatch_workers, dispatch_keys");

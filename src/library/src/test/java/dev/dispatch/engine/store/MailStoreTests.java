@@ -21,6 +21,7 @@ import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxRows;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.save.FencedTable;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.testing.DatabaseSource;

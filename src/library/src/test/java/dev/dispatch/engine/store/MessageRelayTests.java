@@ -18,6 +18,7 @@ import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.LoggedWarnings;

@@ -48,7 +48,7 @@ class OldSnapshotTests {
     private final SingleConnectionDataSource report = connect();
     private final SingleConnectionDataSource application = connect();
     private final JdbcTemplate sql = new JdbcTemplate(store);
-    private final WorkerTable table = TestDatabase.table(new ApplicationDatabase(store));
+    private final WorkerTable table = OpenStores.newTable(new ApplicationDatabase(store));
 
     private SingleConnectionDataSource connect() {
         return new SingleConnectionDataSource(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD, true);

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -8,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ItemApplication;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
@@ -17,8 +20,6 @@ import dev.dispatch.worker.Workers;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.PostPersist;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,8 +46,6 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.springframework.boot.Banner;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -148,14 +147,15 @@ class OnCommitTests {
     @RegisterExtension
     final LoggedWarnings warnings = new LoggedWarnings(Workers.class);
 
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private JdbcTemplate store;
     private PlatformTransactionManager manager;
     private Application application;
     private Workers<Note> notes;
 
     @BeforeParameterizedClassInvocation(injectArguments = false)
-    @SuppressWarnings("unchecked")
     void start() {
         HikariDataSource pool = pool();
         pool.setAutoCommit(setup != Setup.MANUAL_COMMIT && setup != Setup.JPA_WITH_MANUAL_COMMIT);
@@ -166,21 +166,17 @@ class OnCommitTests {
             default -> new JdbcTransactionManager(pool);
         };
         ConfigurableApplicationContext context = (setup == Setup.NO_STORE
-                        ? ItemApplication.alone()
-                        : ItemApplication.on(pool))
+                        ? ItemApplication.in(dispatch)
+                        : ItemApplication.in(dispatch).storingIn(pool))
                 .sources(Application.class)
-                .web(WebApplicationType.NONE)
-                .bannerMode(Banner.Mode.OFF)
                 .run();
-        opened.push(context);
+
         application = context.getBean(Application.class);
-        notes = context.getBean("notesWorkers", Workers.class);
+        notes = workers(context, "notes");
     }
 
     private HikariDataSource pool() {
-        HikariDataSource pool = ItemApplication.pool(PostgresqlServer.shared().createDatabase());
-        opened.push(pool);
-        return pool;
+        return dispatch.pool(PostgresqlServer.shared().createDatabase());
     }
 
     private PlatformTransactionManager jpa(DataSource pool) {
@@ -190,7 +186,7 @@ class OnCommitTests {
         factory.setManagedTypes(PersistenceManagedTypes.of(Visit.class.getName()));
         store.execute("CREATE TABLE visits (id BIGINT PRIMARY KEY); COMMIT");
         factory.afterPropertiesSet();
-        opened.push(factory::destroy);
+        dispatch.closeLater(factory::destroy);
         factory.getNativeEntityManagerFactory()
                 .unwrap(SessionFactoryImplementor.class)
                 .getEventListenerRegistry()
@@ -199,10 +195,8 @@ class OnCommitTests {
     }
 
     @AfterParameterizedClassInvocation(injectArguments = false)
-    void stop() throws Exception {
-        while (!opened.isEmpty()) {
-            opened.pop().close();
-        }
+    void stop() {
+        dispatch.close();
     }
 
     private boolean hasOutbox() {

@@ -1,11 +1,16 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.store.ItemApplication.Item;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.InstanceBuilder;
+import dev.dispatch.fixtures.ItemApplication;
+import dev.dispatch.fixtures.ItemApplication.Item;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.member.HostName;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.testing.DatabaseSource;
@@ -34,16 +39,13 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -64,26 +66,23 @@ class OneClusterTests {
     /** An instance with TLS cannot talk to one without, as if it were on another network. */
     private static final String APART = "--dispatch.cluster.tls=true";
 
-    private final List<ConfigurableApplicationContext> contexts = new CopyOnWriteArrayList<>();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final Path folder;
 
     OneClusterTests(@TempDir Path folder) {
         this.folder = folder;
     }
 
-    @AfterEach
-    void stop() {
-        contexts.forEach(ConfigurableApplicationContext::close);
-    }
-
     private ConfigurableApplicationContext start(String url, String... settings) {
         return application(url).run(settings);
     }
 
-    private SpringApplicationBuilder application(String url) {
-        return ItemApplication.on(TestDatabase.connect(url))
-                .web(WebApplicationType.NONE)
-                .initializers((ConfigurableApplicationContext context) -> contexts.add(context))
+    private InstanceBuilder application(String url) {
+        return ItemApplication.in(dispatch)
+                .apart()
+                .storingIn(TestDatabase.connect(url))
                 .properties("dispatch.cluster.name=shop", "logging.level.dev.dispatch.engine.store.membership=info");
     }
 
@@ -91,9 +90,8 @@ class OneClusterTests {
         return CompletableFuture.supplyAsync(() -> start(url, settings), new SimpleAsyncTaskExecutor());
     }
 
-    @SuppressWarnings("unchecked")
-    private static Workers<Item> workers(ConfigurableApplicationContext instance) {
-        return instance.getBean(Workers.class);
+    private static Workers<Item> items(ConfigurableApplicationContext instance) {
+        return workers(instance, "items");
     }
 
     /** The settings of an instance that listens at the first port, and looks for others at all. */
@@ -116,16 +114,16 @@ class OneClusterTests {
     void instanceThatCannotReachTheOtherIsNotReadyUntilThatStops(TestDatabase database, CapturedOutput output) {
         String url = database.create(folder);
         ConfigurableApplicationContext first = start(url);
-        workers(first).enlist("Ada", ASLEEP);
+        items(first).enlist("Ada", ASLEEP);
 
         CompletableFuture<ConfigurableApplicationContext> second = startBeside(url, APART);
         await().atMost(START)
                 .until(() -> output.getAll().contains("Set dispatch.cluster.discovery=database at all instances"));
-        workers(first).update("Ada", item -> new Item("asleep", 0, 7, 0));
+        items(first).update("Ada", item -> new Item("asleep", 0, 7, 0));
         assertThat(second).isNotDone();
         first.close();
 
-        assertThat(workers(second.join()).find("Ada").orElseThrow().state().count())
+        assertThat(items(second.join()).find("Ada").orElseThrow().state().count())
                 .isEqualTo(7);
         // On a busy machine the reason can change, but the same one is never logged twice in a row
         List<String> reasons = Pattern.compile("This instance takes (no )?turns and .*")
@@ -146,8 +144,9 @@ class OneClusterTests {
         int port = FreePorts.first();
         CompletableFuture<ConfigurableApplicationContext> second = CompletableFuture.supplyAsync(
                 () -> application(url)
-                        .web(WebApplicationType.SERVLET)
+                        .withWebServer()
                         .run(
+                                "--dispatch.web.local=true",
                                 APART,
                                 "--server.port=" + port,
                                 "--spring.security.user.password=secret",
@@ -179,10 +178,10 @@ class OneClusterTests {
             assertThat(other.get("host").stringValue()).startsWith(HostName.local());
             assertThat(other.get("mayAct").booleanValue()).isTrue();
         });
-        workers(first).enlist("Ada", ASLEEP);
+        items(first).enlist("Ada", ASLEEP);
         assertThat(second).isNotDone();
         first.close();
-        assertThat(workers(second.join()).find("Ada")).isPresent();
+        assertThat(items(second.join()).find("Ada")).isPresent();
         assertThat(get.apply("/actuator/health/readiness")).startsWith("200");
     }
 
@@ -190,7 +189,7 @@ class OneClusterTests {
     void clusterOfAnotherNameWaitsUntilTheFirstHasStopped(CapturedOutput output) {
         String url = TestDatabase.SQLITE.create(folder);
         ConfigurableApplicationContext first = start(url);
-        workers(first).enlist("Ada", ASLEEP);
+        items(first).enlist("Ada", ASLEEP);
 
         CompletableFuture<ConfigurableApplicationContext> renamed = startBeside(url, "--dispatch.cluster.name=renamed");
         await().atMost(START)
@@ -199,7 +198,7 @@ class OneClusterTests {
         assertThat(renamed).isNotDone();
         first.close();
 
-        assertThat(workers(renamed.join()).enlist("Ada", ASLEEP)).isFalse();
+        assertThat(items(renamed.join()).enlist("Ada", ASLEEP)).isFalse();
     }
 
     @Test
@@ -240,23 +239,23 @@ class OneClusterTests {
         await().until(() -> listed(url).split(" ").length == 1);
         assertThat(sql.queryForList("SELECT process FROM dispatch_instances", String.class))
                 .containsExactly(listed(url));
-        assertThat(workers(second).enlist("Ada", ASLEEP)).isTrue();
+        assertThat(items(second).enlist("Ada", ASLEEP)).isTrue();
     }
 
     @Test
     void instanceThatDiscoversNobodyJoinsTheListedOne() {
         String url = TestDatabase.SQLITE.create(folder);
         ConfigurableApplicationContext first = start(url);
-        workers(first).enlist("Ada", ASLEEP);
+        items(first).enlist("Ada", ASLEEP);
 
-        assertThat(workers(start(url)).enlist("Ada", ASLEEP)).isFalse();
+        assertThat(items(start(url)).enlist("Ada", ASLEEP)).isFalse();
         assertThat(listed(url).split(" ")).hasSize(2);
     }
 
     @Test
     void evictedInstanceLoadsItsWorkersAgain(CapturedOutput output) {
         String url = TestDatabase.POSTGRESQL.create(folder);
-        Workers<Item> workers = workers(start(url, "--dispatch.store.acknowledge=stored"));
+        Workers<Item> workers = items(start(url, "--dispatch.store.acknowledge=stored"));
         workers.enlist("Ada", ASLEEP);
         workers.enlist("Bob", ASLEEP);
         List<String> watched = new CopyOnWriteArrayList<>();
@@ -295,12 +294,13 @@ class OneClusterTests {
     private void assertOverlappingStopsLoseNothing(TestDatabase database, IntSupplier delayMillis) {
         String url = database.create(folder);
         IntStream.range(0, 3).forEach(each -> start(url, "--dispatch.store.acknowledge=memory"));
+        List<ConfigurableApplicationContext> contexts = dispatch.instances();
         Executor threads = new SimpleAsyncTaskExecutor();
         Set<String> living = ConcurrentHashMap.newKeySet();
         Set<String> terminated = ConcurrentHashMap.newKeySet();
         List<CompletableFuture<?>> tasks = new ArrayList<>();
         for (ConfigurableApplicationContext instance : contexts) {
-            Workers<Item> workers = workers(instance);
+            Workers<Item> workers = items(instance);
             String prefix = "item-" + contexts.indexOf(instance) + "-";
             tasks.add(CompletableFuture.runAsync(() -> callUntilRefused(workers, prefix, living, terminated), threads));
         }
@@ -339,19 +339,5 @@ class OneClusterTests {
                 }
             }
         });
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "jdbc:postgresql://db:5432/shop?ssl=true | db",
-                "jdbc:postgresql://a,[::1]:5433/shop | a [::1]",
-                "jdbc:mysql://user:secret@10.0.0.7/shop | 10.0.0.7",
-                "jdbc:mariadb://address=(host=db)(port=3307)(type=primary)/shop | db",
-                "jdbc:sqlite:data/shop.db | ''"
-            })
-    void serversAreReadFromTheUrl(String url, String hosts) {
-        assertThat(String.join(" ", InstanceTable.hosts(url))).isEqualTo(hosts);
     }
 }

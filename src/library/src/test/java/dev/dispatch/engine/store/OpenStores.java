@@ -1,8 +1,6 @@
 package dev.dispatch.engine.store;
 
-import static dev.dispatch.engine.store.TestDatabase.connect;
-
-import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.cluster.TaskFailures;
 import dev.dispatch.grid.roster.RosterId;
@@ -10,38 +8,19 @@ import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.TestSettings;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
-import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Opens pools, tables and stores, and closes them after each test. */
-final class OpenStores implements AfterEachCallback {
+/** Adds the tables and stores of this package to what a test can open. */
+final class OpenStores extends DispatchExtension {
     static final RosterId SITES = new RosterId("sites", 5);
 
-    private final Deque<Runnable> cleanUps = new ArrayDeque<>();
-
-    @Override
-    public void afterEach(ExtensionContext context) {
-        cleanUps.forEach(Runnable::run);
-    }
-
-    HikariDataSource pool(String url) {
-        HikariDataSource pool = ItemApplication.pool(url);
-        cleanUps.push(pool::close);
-        return pool;
-    }
-
     WorkerTable table(ApplicationDatabase database) {
-        WorkerTable table = TestDatabase.table(database);
-        cleanUps.push(() -> table.database().disconnect());
+        WorkerTable table = newTable(database);
+        closeLater(() -> table.database().disconnect());
         return table;
     }
 
@@ -65,19 +44,16 @@ final class OpenStores implements AfterEachCallback {
     WorkerStore store(DispatchProperties settings, @Nullable ListableBeanFactory application) {
         WorkerStore store = WorkerStore.open(settings, application, new TaskFailures(Meters.NONE))
                 .orElseThrow();
-        cleanUps.push(store::close);
+        closeLater(store::close);
         return store;
+    }
+
+    /** The table of the cluster "shop". It is not open yet, and the caller disconnects it. */
+    static WorkerTable newTable(ApplicationDatabase database) {
+        return new WorkerTable(new WorkerSchema(database.withTables(WorkerSchema.names("shop")), true), "shop");
     }
 
     static void save(WorkerTable table, String... names) {
         Checkpoints.save(table, Map.of(SITES, Checkpoints.workers(names)));
-    }
-
-    static JdbcTemplate sql(String url) {
-        return new JdbcTemplate(connect(url));
-    }
-
-    static List<String> names(String url, String table) {
-        return sql(url).queryForList("SELECT name FROM " + table + " ORDER BY name", String.class);
     }
 }

@@ -3,6 +3,7 @@ package dev.dispatch.engine.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.cluster.KindPause;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.testing.DatabaseSource;
 import java.nio.file.Path;

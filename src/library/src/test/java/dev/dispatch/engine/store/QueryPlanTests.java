@@ -35,7 +35,7 @@ class QueryPlanTests {
     private final SingleConnectionDataSource session = new SingleConnectionDataSource(
             PostgresqlServer.shared().createDatabase(), PostgresqlServer.USER, PostgresqlServer.PASSWORD, true);
     private final JdbcTemplate sql = new JdbcTemplate(session);
-    private final WorkerTable table = TestDatabase.table(new ApplicationDatabase(session));
+    private final WorkerTable table = OpenStores.newTable(new ApplicationDatabase(session));
 
     @BeforeEach
     void open() {

@@ -1,8 +1,11 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.store.ItemApplication.Item;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ItemApplication;
+import dev.dispatch.fixtures.ItemApplication.Item;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
@@ -11,11 +14,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -27,33 +28,30 @@ class ReactiveTransactionTests {
     private static final String WARNING = "cannot see a reactive one";
 
     @RegisterExtension
-    final OpenStores stores = new OpenStores();
+    final DispatchExtension dispatch = new DispatchExtension();
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void firstChangeWithoutATransactionWarnsIfOneMayBeReactive(boolean hasManager, CapturedOutput log) {
-        DataSource pool = stores.pool(PostgresqlServer.shared().createDatabase());
-        try (ConfigurableApplicationContext instance = ItemApplication.on(pool)
-                .initializers((GenericApplicationContext context) -> {
+        DataSource pool = dispatch.pool(PostgresqlServer.shared().createDatabase());
+        ConfigurableApplicationContext instance = ItemApplication.in(dispatch)
+                .storingIn(pool)
+                .beans(context -> {
                     if (hasManager) { // late and lazy, because its methods need Reactor
                         context.addBeanFactoryPostProcessor(beans ->
                                 context.registerBean(ReactiveTransactionManager.class, bean -> bean.setLazyInit(true)));
                     }
                 })
-                .web(WebApplicationType.NONE)
-                .run("--logging.level.dev.dispatch.worker=warn")) {
-            @SuppressWarnings("unchecked") // the only kind
-            Workers<Item> items = instance.getBean(Workers.class);
-            new TransactionTemplate(new JdbcTransactionManager(pool))
-                    .executeWithoutResult(status -> items.onCommit().run("Ada"));
-            assertThat(log).doesNotContain(WARNING);
+                .run("--logging.level.dev.dispatch.worker=warn");
+        Workers<Item> items = workers(instance, "items");
+        new TransactionTemplate(new JdbcTransactionManager(pool))
+                .executeWithoutResult(status -> items.onCommit().run("Ada"));
+        assertThat(log).doesNotContain(WARNING);
 
-            items.onCommit().enlist("Bob", new Item("asleep", 0, 0, 0));
-            items.onCommit().run("Bob");
+        items.onCommit().enlist("Bob", new Item("asleep", 0, 0, 0));
+        items.onCommit().run("Bob");
 
-            assertThat(items.find("Bob")).isPresent();
-            assertThat(log.getAll().lines().filter(line -> line.contains(WARNING)))
-                    .hasSize(hasManager ? 1 : 0);
-        }
+        assertThat(items.find("Bob")).isPresent();
+        assertThat(log.getAll().lines().filter(line -> line.contains(WARNING))).hasSize(hasManager ? 1 : 0);
     }
 }

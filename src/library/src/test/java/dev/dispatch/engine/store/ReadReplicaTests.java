@@ -1,14 +1,18 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxRows;
 import dev.dispatch.engine.store.save.FencedTable;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ItemApplication;
+import dev.dispatch.fixtures.ItemApplication.Item;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.testing.Pgpool;
@@ -23,8 +27,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -66,13 +70,16 @@ class ReadReplicaTests {
         standby.execute("SELECT pg_wal_replay_pause()");
     }
 
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     @Test
     void relayDoesNotReadARowThatOnlyTheReplicaStillHas() {
         DataSource source = TestDatabase.connect(createDatabase("relay"));
         WorkerTable direct =
-                TestDatabase.table(new ApplicationDatabase(TestDatabase.connect(proxy.primary.url("relay"))));
+                OpenStores.newTable(new ApplicationDatabase(TestDatabase.connect(proxy.primary.url("relay"))));
         direct.open();
-        WorkerTable table = TestDatabase.table(new ApplicationDatabase(source));
+        WorkerTable table = OpenStores.newTable(new ApplicationDatabase(source));
         OutboxInserter outbox = new OutboxInserter(table.database(), source);
         outbox.add(run("Applied"));
         replicateAndPause();
@@ -91,19 +98,18 @@ class ReadReplicaTests {
 
     @Test
     void proxyDoesNotPassOnTheCommitOfAStaleSave() {
-        try (HikariDataSource pool = ItemApplication.pool(createDatabase("fence"))) {
-            WorkerTable table = TestDatabase.table(new ApplicationDatabase(pool));
-            table.open();
-            for (int from = 0; from < 8; from++) { // until the driver has prepared the statements
-                assertThat(table.commit(7, Map.of(ITEMS, Checkpoints.checkpoint(from, "Stale")), 0))
-                        .isEqualTo(new FencedTable.StaleEpoch());
-                assertThat(table.commit(0, Map.of(ITEMS, Checkpoints.checkpoint(from + 1, "Stale")), 0))
-                        .isEqualTo(new FencedTable.StaleMark());
-                assertThat(table.commit(0, Map.of(ITEMS, Checkpoints.checkpoint(from, "Ada")), 0))
-                        .isEqualTo(new FencedTable.Committed());
-            }
-            assertThat(table.find(ITEMS, "Stale")).isEmpty();
+        HikariDataSource pool = dispatch.pool(createDatabase("fence"));
+        WorkerTable table = OpenStores.newTable(new ApplicationDatabase(pool));
+        table.open();
+        for (int from = 0; from < 8; from++) { // until the driver has prepared the statements
+            assertThat(table.commit(7, Map.of(ITEMS, Checkpoints.checkpoint(from, "Stale")), 0))
+                    .isEqualTo(new FencedTable.StaleEpoch());
+            assertThat(table.commit(0, Map.of(ITEMS, Checkpoints.checkpoint(from + 1, "Stale")), 0))
+                    .isEqualTo(new FencedTable.StaleMark());
+            assertThat(table.commit(0, Map.of(ITEMS, Checkpoints.checkpoint(from, "Ada")), 0))
+                    .isEqualTo(new FencedTable.Committed());
         }
+        assertThat(table.find(ITEMS, "Stale")).isEmpty();
     }
 
     private static OutboxRow run(String name) {
@@ -114,28 +120,24 @@ class ReadReplicaTests {
     @Test
     @Timeout(600)
     void instanceReadsNothingFromTheReplica() {
-        try (HikariDataSource pool = ItemApplication.pool(createDatabase("instance"))) {
-            try (ConfigurableApplicationContext first =
-                    ItemApplication.on(pool).web(WebApplicationType.NONE).run()) {
-                Workers<Item> items = items(first);
-                new TransactionTemplate(new JdbcTransactionManager(pool))
-                        .executeWithoutResult(status -> items.onCommit().enlist("Ada", new Item("asleep", 0, 0, 0)));
-                items.onCommit().run("Ada");
-                await().until(() -> items.find("Ada")
-                        .filter(ada -> ada.state().count() == 1)
-                        .isPresent());
-            }
-            try (ConfigurableApplicationContext second =
-                    ItemApplication.on(pool).web(WebApplicationType.NONE).run()) {
-                assertThat(items(second).find("Ada").orElseThrow().state().count())
-                        .isOne();
-            }
+        HikariDataSource pool = dispatch.pool(createDatabase("instance"));
+        try (ConfigurableApplicationContext first =
+                ItemApplication.in(dispatch).storingIn(pool).run()) {
+            Workers<Item> items = items(first);
+            new TransactionTemplate(new JdbcTransactionManager(pool))
+                    .executeWithoutResult(status -> items.onCommit().enlist("Ada", new Item("asleep", 0, 0, 0)));
+            items.onCommit().run("Ada");
+            await().until(() ->
+                    items.find("Ada").filter(ada -> ada.state().count() == 1).isPresent());
+        }
+        try (ConfigurableApplicationContext second =
+                ItemApplication.in(dispatch).storingIn(pool).run()) {
+            assertThat(items(second).find("Ada").orElseThrow().state().count()).isOne();
         }
         assertThat(proxy.standby.log()).doesNotContain("ERROR");
     }
 
-    @SuppressWarnings("unchecked")
     private static Workers<Item> items(ConfigurableApplicationContext instance) {
-        return instance.getBean(Workers.class);
+        return workers(instance, "items");
     }
 }

@@ -5,7 +5,7 @@ import static dev.dispatch.engine.store.Checkpoints.mark;
 import static dev.dispatch.engine.store.Checkpoints.numbered;
 import static dev.dispatch.engine.store.Checkpoints.workers;
 import static dev.dispatch.engine.store.OpenStores.SITES;
-import static dev.dispatch.engine.store.OpenStores.sql;
+import static dev.dispatch.fixtures.TestDatabase.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +18,7 @@ import dev.dispatch.engine.store.save.FencedTable.Committed;
 import dev.dispatch.engine.store.save.FencedTable.Outcome;
 import dev.dispatch.engine.store.save.FencedTable.Rejected;
 import dev.dispatch.engine.store.save.FencedTable.StaleMark;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.Database;

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.fixtures.ItemApplication;
 import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.MessageRejectedException;
 import dev.dispatch.worker.Receiver;

@@ -1,14 +1,18 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.store.ItemApplication.Item;
-import dev.dispatch.engine.store.ItemApplication.ItemWorker;
 import dev.dispatch.engine.store.ReleasedAccounts.Account;
 import dev.dispatch.engine.store.ReleasedAccounts.Deposit;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ItemApplication;
+import dev.dispatch.fixtures.ItemApplication.Item;
+import dev.dispatch.fixtures.ItemApplication.ItemWorker;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
@@ -25,6 +29,7 @@ import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
@@ -44,6 +49,9 @@ class ReleasedWorkersTests {
     private static final Path RELEASED = Path.of("src/library/src/test/resources/released");
     private static final String LISTING = "?size=500&sort=name";
     private static final String DEAD_LETTERS = "/dispatch/api/kinds/accounts/dead-letters";
+
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
 
     private final Path folder;
 
@@ -134,29 +142,28 @@ class ReleasedWorkersTests {
         String url = restore(TestDatabase.POSTGRESQL, "9ad7f5fa/workers");
         PostgresqlServer.execute(url, Files.readString(RELEASED.resolve("9ad7f5fa/pause.postgresql.sql")));
 
-        try (HikariDataSource pool = ItemApplication.pool(url);
-                ConfigurableApplicationContext instance = startAccounts(pool)) {
-            MockMvcTester api = MockMvcTester.from((WebApplicationContext) instance);
-            Workers<Account> accounts = accounts(instance);
+        HikariDataSource pool = dispatch.pool(url);
+        ConfigurableApplicationContext instance = startAccounts(pool);
+        MockMvcTester api = MockMvcTester.from((WebApplicationContext) instance);
+        Workers<Account> accounts = accounts(instance);
 
-            accounts.send("a2", new Deposit("second", 50));
-            await().during(Duration.ofSeconds(1))
-                    .untilAsserted(() ->
-                            assertThat(accounts.find("a2").map(Status::state)).contains(new Account(100)));
-            assertThat(api.get().uri("/dispatch/api/pauses"))
-                    .bodyJson()
-                    .isLenientlyEqualTo(read("9ad7f5fa/pause.postgresql.json").toString());
+        accounts.send("a2", new Deposit("second", 50));
+        await().during(Duration.ofSeconds(1))
+                .untilAsserted(
+                        () -> assertThat(accounts.find("a2").map(Status::state)).contains(new Account(100)));
+        assertThat(api.get().uri("/dispatch/api/pauses"))
+                .bodyJson()
+                .isLenientlyEqualTo(read("9ad7f5fa/pause.postgresql.json").toString());
 
-            assertThat(api.post()
-                            .uri("/dispatch/api/kinds/accounts/resume")
-                            .contentType(MediaType.APPLICATION_JSON)
-                            .content("{}"))
-                    .hasStatusOk();
-            await().untilAsserted(() ->
-                    assertThat(accounts.find("a2").map(Status::state)).contains(new Account(150)));
-            assertThat(new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_cluster", String.class))
-                    .containsExactly("mail");
-        }
+        assertThat(api.post()
+                        .uri("/dispatch/api/kinds/accounts/resume")
+                        .contentType(MediaType.APPLICATION_JSON)
+                        .content("{}"))
+                .hasStatusOk();
+        await().untilAsserted(
+                        () -> assertThat(accounts.find("a2").map(Status::state)).contains(new Account(150)));
+        assertThat(new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_cluster", String.class))
+                .containsExactly("mail");
     }
 
     /**
@@ -186,27 +193,27 @@ class ReleasedWorkersTests {
             throws IOException {
         JsonNode before = read(store + "." + name(database) + ".json");
 
-        try (HikariDataSource pool = ItemApplication.pool(restore(database, store));
-                ConfigurableApplicationContext instance = startAccounts(pool)) {
-            MockMvcTester api = MockMvcTester.from((WebApplicationContext) instance);
-            Workers<Account> accounts = accounts(instance);
+        HikariDataSource pool = dispatch.pool(restore(database, store));
+        ConfigurableApplicationContext instance = startAccounts(pool);
+        MockMvcTester api = MockMvcTester.from((WebApplicationContext) instance);
+        Workers<Account> accounts = accounts(instance);
 
-            firstChecks.accept(api, new JdbcTemplate(pool));
-            assertListed(api, "/dispatch/api/workers/accounts" + LISTING, before.required("workers"));
-            assertListed(api, "/dispatch/api/kinds/accounts/messages?name=a3", before.required("mailbox"));
-            assertListed(api, DEAD_LETTERS, before.required("deadLetters"));
-            assertWaitingMessagesArriveInOrder(accounts);
-            assertUsedKeysAreDropped(accounts);
-            assertDeadLettersCanBeRetried(api, accounts, before.required("deadLetters"));
+        firstChecks.accept(api, new JdbcTemplate(pool));
+        assertListed(api, "/dispatch/api/workers/accounts" + LISTING, before.required("workers"));
+        assertListed(api, "/dispatch/api/kinds/accounts/messages?name=a3", before.required("mailbox"));
+        assertListed(api, DEAD_LETTERS, before.required("deadLetters"));
+        assertWaitingMessagesArriveInOrder(accounts);
+        assertUsedKeysAreDropped(accounts);
+        assertDeadLettersCanBeRetried(api, accounts, before.required("deadLetters"));
 
-            // The job is running if its stored time has passed
-            ((ObjectNode) before.requiredAt("/jobs/0")).remove("runningSince");
-            assertListed(api, "/dispatch/api/workers/recurring", before.required("jobs"));
-        }
+        // The job is running if its stored time has passed
+        ((ObjectNode) before.requiredAt("/jobs/0")).remove("runningSince");
+        assertListed(api, "/dispatch/api/workers/recurring", before.required("jobs"));
     }
 
-    private static ConfigurableApplicationContext startAccounts(HikariDataSource pool) {
-        return ItemApplication.on(pool)
+    private ConfigurableApplicationContext startAccounts(HikariDataSource pool) {
+        return ItemApplication.withConsole(dispatch)
+                .storingIn(pool)
                 .sources(ReleasedAccounts.class)
                 .run(
                         "--dispatch.instance-name=first",
@@ -214,9 +221,8 @@ class ReleasedWorkersTests {
                         "--dispatch.workers.accounts.keep-keys=36500d");
     }
 
-    @SuppressWarnings("unchecked") // the name of the bean says its kind
     private static Workers<Account> accounts(ConfigurableApplicationContext instance) {
-        return instance.getBean("accountsWorkers", Workers.class);
+        return workers(instance, "accounts");
     }
 
     /** Asserts the entries of a list and their order. An entry may have new fields. */
@@ -282,15 +288,15 @@ class ReleasedWorkersTests {
         return url;
     }
 
-    private static void open(String url, Consumer<ConfigurableApplicationContext> checks) {
-        try (HikariDataSource pool = ItemApplication.pool(url);
-                ConfigurableApplicationContext instance = ItemApplication.on(pool)
-                        .run(
-                                "--dispatch.city=Gotham",
-                                "--dispatch.cluster.name=items",
-                                "--dispatch.workers.items.keep-ended=36500d")) {
-            checks.accept(instance);
-        }
+    private void open(String url, Consumer<ConfigurableApplicationContext> checks) {
+        HikariDataSource pool = dispatch.pool(url);
+        ConfigurableApplicationContext instance = ItemApplication.withConsole(dispatch)
+                .storingIn(pool)
+                .run(
+                        "--dispatch.city=Gotham",
+                        "--dispatch.cluster.name=items",
+                        "--dispatch.workers.items.keep-ended=36500d");
+        checks.accept(instance);
     }
 
     private static void assertAnswer(ConfigurableApplicationContext instance, String path, String expected) {

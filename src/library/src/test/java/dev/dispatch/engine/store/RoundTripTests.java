@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,6 +8,8 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.PartitionService;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand.ExchangeTurns;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ItemApplication;
 import dev.dispatch.grid.member.transport.TransportTap;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
@@ -29,11 +32,10 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.core.ResolvableType;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -75,6 +77,9 @@ class RoundTripTests {
         }
     }
 
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final AtomicInteger statements = new AtomicInteger();
     private final AtomicInteger packets = new AtomicInteger();
     private final AtomicInteger commands = new AtomicInteger();
@@ -83,31 +88,27 @@ class RoundTripTests {
     private final AtomicInteger lastName = new AtomicInteger();
 
     private final HikariDataSource pool =
-            ItemApplication.pool(PostgresqlServer.shared().createDatabase());
+            dispatch.pool(PostgresqlServer.shared().createDatabase());
     private final DataSource database = (DataSource) counting(DataSource.class, pool);
     private final TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(database));
-    private final TwoInstances cluster =
-            new TwoInstances(() -> ItemApplication.on(database).sources(Tasks.class));
+
     private final PartitionService partitions;
     private final int lanes;
     private final Workers<Job> jobs;
 
     RoundTripTests() {
-        List<HazelcastInstance> members = cluster.awaitMembers();
+        for (int count = 0; count < 2; count++) {
+            ItemApplication.in(dispatch)
+                    .storingIn(database)
+                    .sources(Tasks.class)
+                    .run();
+        }
+        List<HazelcastInstance> members = dispatch.awaitMembers();
         members.forEach(member -> TransportTap.listen(member, this::countPacket));
         partitions = members.get(0).getPartitionService();
         lanes = TransportTap.lanes(members.get(0));
         int caller = partitions.getPartition(remoteName()).getOwner().localMember() ? 1 : 0;
-        jobs = cluster.contexts
-                .get(caller)
-                .<Workers<Job>>getBeanProvider(ResolvableType.forClassWithGenerics(Workers.class, Job.class))
-                .getObject();
-    }
-
-    @AfterAll
-    void close() {
-        cluster.close();
-        pool.close();
+        jobs = workers(dispatch.instance(caller), "tasks");
     }
 
     @Test

@@ -61,7 +61,7 @@ class SchemaTests {
     }
 
     private void open() {
-        TestDatabase.table(new ApplicationDatabase(source)).open();
+        OpenStores.newTable(new ApplicationDatabase(source)).open();
     }
 
     @Test

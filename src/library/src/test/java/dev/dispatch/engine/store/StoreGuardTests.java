@@ -1,12 +1,14 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.store.ItemApplication.Item;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ItemApplication;
+import dev.dispatch.fixtures.ItemApplication.Item;
 import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
@@ -17,16 +19,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -40,8 +40,11 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 class StoreGuardTests {
     private static final Item ASLEEP = new Item("asleep", 0, 0, 0);
 
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final MeterRegistry meters = new SimpleMeterRegistry();
-    private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
+
     private final Path file;
     private String url;
 
@@ -50,20 +53,13 @@ class StoreGuardTests {
         url = "jdbc:sqlite:" + file;
     }
 
-    @AfterEach
-    void stop() {
-        instances.forEach(ConfigurableApplicationContext::close);
-    }
-
     private void usePostgresql() {
         url = PostgresqlServer.shared().createDatabase();
     }
 
-    @SuppressWarnings("unchecked")
     private Workers<Item> start(String... settings) {
-        ConfigurableApplicationContext instance = ItemApplication.alone()
-                .web(WebApplicationType.NONE)
-                .initializers(context -> context.getBeanFactory().registerSingleton("meters", meters))
+        ConfigurableApplicationContext instance = ItemApplication.in(dispatch)
+                .singleton("meters", meters)
                 .properties(
                         "logging.level.dev.dispatch.engine=warn",
                         "logging.level.dev.dispatch.grid=warn",
@@ -72,8 +68,8 @@ class StoreGuardTests {
                         "dispatch.store.username=" + PostgresqlServer.USER,
                         "dispatch.store.password=" + PostgresqlServer.PASSWORD)
                 .run(settings);
-        instances.add(instance);
-        return instance.getBean(Workers.class);
+
+        return workers(instance, "items");
     }
 
     private JdbcTemplate sql() {
@@ -114,7 +110,7 @@ class StoreGuardTests {
                 .contains("not Bob");
 
         sql().execute("DROP TRIGGER picky");
-        stop();
+        dispatch.closeInstances();
         awaitStored("Ada", "Bob", "Bobby", "Eve");
     }
 
@@ -129,7 +125,7 @@ class StoreGuardTests {
 
         await().until(() -> gauge("dispatch.store.safe") == 0);
         sql().execute("DROP TRIGGER picky");
-        stop();
+        dispatch.closeInstances();
         assertThat(start().find("Ada")).isEmpty();
     }
 
@@ -203,13 +199,13 @@ class StoreGuardTests {
         awaitStored("Ada");
 
         Files.delete(file);
-        stop();
+        dispatch.closeInstances();
         awaitStored("Ada");
     }
 
     @Test
     void damagedFileIsRefusedUntouched() throws IOException {
-        createStore();
+        StoreInternals.createTablesWithWorker(url, "Ada");
         int page = Objects.requireNonNull(sql().queryForObject(
                         "SELECT rootpage FROM sqlite_master WHERE name = 'dispatch_workers'", Integer.class));
         byte[] content = Files.readAllBytes(file);
@@ -222,16 +218,10 @@ class StoreGuardTests {
 
     @Test
     void schemaOfANewerVersionIsRefused() {
-        createStore();
+        StoreInternals.createTablesWithWorker(url, "Ada");
         sql().execute("UPDATE dispatch_history SET version = '99' WHERE version = '2'");
 
         assertRefused(file + " was written by a newer version of Dispatch (schema 99, this one knows 3)");
-    }
-
-    private void createStore() {
-        WorkerTable table = TestDatabase.table(new ApplicationDatabase(TestDatabase.connect(url)));
-        table.open();
-        OpenStores.save(table, "Ada");
     }
 
     private void assertRefused(String line) {

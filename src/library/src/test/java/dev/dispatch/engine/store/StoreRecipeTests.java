@@ -1,11 +1,16 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
+import static dev.dispatch.fixtures.TestDatabase.sql;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.store.ItemApplication.Item;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ItemApplication;
+import dev.dispatch.fixtures.ItemApplication.Item;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
@@ -16,23 +21,19 @@ import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
@@ -47,36 +48,28 @@ import org.springframework.transaction.support.TransactionTemplate;
 class StoreRecipeTests {
     private static final Item ASLEEP = new Item("asleep", 0, 0, 0);
 
-    private final Deque<ConfigurableApplicationContext> instances = new ArrayDeque<>();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
 
     @TempDir
     Path folder = Path.of("");
 
-    @AfterEach
-    void stop() {
-        instances.forEach(ConfigurableApplicationContext::close);
-    }
-
-    @SuppressWarnings("unchecked")
     private Workers<Item> start(DataSource database, String... settings) {
-        instances.push(ItemApplication.on(database)
-                .web(WebApplicationType.NONE)
+        var instance = ItemApplication.in(dispatch)
+                .apart()
+                .storingIn(database)
                 .properties(
                         "dispatch.cluster.name=shop",
                         "dispatch.cluster.discovery=database",
                         "dispatch.bind-address=127.0.0.1",
                         "dispatch.cluster.tls=true",
                         "dispatch.store.acknowledge=stored")
-                .run(settings));
-        return instances.element().getBean(Workers.class);
+                .run(settings);
+        return workers(instance, "items");
     }
 
     private Workers<Item> start(String url) {
         return start(TestDatabase.connect(url));
-    }
-
-    private static JdbcTemplate sql(String url) {
-        return new JdbcTemplate(TestDatabase.connect(url));
     }
 
     /** The code on the page that begins with these words. */
@@ -109,7 +102,7 @@ class StoreRecipeTests {
         assertThat(sql(copy).queryForList(secret)).isNotEqualTo(sql(url).queryForList(secret));
 
         production.terminate("Ada");
-        stop();
+        dispatch.closeInstances();
 
         assertThat(names(start(backup))).containsExactly("Ada");
     }
@@ -143,7 +136,7 @@ class StoreRecipeTests {
         boolean isPostgresql = database == TestDatabase.POSTGRESQL;
         String user = "clerk" + System.nanoTime();
         sql(url).execute("CREATE USER %s %s 'clerk'".formatted(user, isPostgresql ? "PASSWORD" : "IDENTIFIED BY"));
-        for (String table : WorkerSchema.TABLES) {
+        for (String table : StoreInternals.TABLES) {
             sql(url).execute("GRANT %s ON %s TO %s".formatted(documented("SELECT, INSERT"), table, user));
         }
         DataSource limited = new DriverManagerDataSource(url, user, "clerk");

@@ -1,10 +1,14 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ItemApplication;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Ended;
@@ -20,11 +24,10 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 @Slow
@@ -54,67 +57,67 @@ class StoredOutcomesTests {
         }
     }
 
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final Mails bean = new Mails();
 
     @ParameterizedTest
     @DatabaseSource({"POSTGRESQL"})
     void endsAndAnInterruptedHandlerOutliveARestart(TestDatabase database, @TempDir Path folder) {
-        try (HikariDataSource pool = ItemApplication.pool(database.create(folder))) {
-            Ended<String> bounced;
-            try (ConfigurableApplicationContext first = start(pool)) {
-                Workers<String> mails = mailsOf(first);
-                mails.enlist("Ada", "quick");
-                mails.enlist("Bob", "slow");
-                mails.enlist("Cy", "slow");
-                await().until(() ->
-                        bean.handlers.get() == 3 && mails.findEnded("Ada").isPresent());
-                mails.terminate("Cy");
+        HikariDataSource pool = dispatch.pool(database.create(folder));
+        Ended<String> bounced;
+        try (ConfigurableApplicationContext first = start(pool)) {
+            Workers<String> mails = mailsOf(first);
+            mails.enlist("Ada", "quick");
+            mails.enlist("Bob", "slow");
+            mails.enlist("Cy", "slow");
+            await().until(() ->
+                    bean.handlers.get() == 3 && mails.findEnded("Ada").isPresent());
+            mails.terminate("Cy");
 
-                bounced = mails.findEnded("Ada").orElseThrow();
-                assertThat(bounced).isEqualTo(new Ended<>("Ada", "bounced", bounced.at(), false, FAILURE));
-                assertThat(first.getBean(MeterRegistry.class)
-                                .get("dispatch.workers.handled.give.ups")
-                                .tag("kind", "mails")
-                                .counter()
-                                .count())
-                        .isOne();
-            }
-            bean.restart.countDown();
-            // A start loads the ends of the last hour, and only the store has older ones
-            Duration age = Duration.ofHours(2);
-            new JdbcTemplate(pool).update("UPDATE dispatch_workers SET ended_at = ended_at - ?", age.toMillis());
+            bounced = mails.findEnded("Ada").orElseThrow();
+            assertThat(bounced).isEqualTo(new Ended<>("Ada", "bounced", bounced.at(), false, FAILURE));
+            assertThat(first.getBean(MeterRegistry.class)
+                            .get("dispatch.workers.handled.give.ups")
+                            .tag("kind", "mails")
+                            .counter()
+                            .count())
+                    .isOne();
+        }
+        bean.restart.countDown();
+        // A start loads the ends of the last hour, and only the store has older ones
+        Duration age = Duration.ofHours(2);
+        new JdbcTemplate(pool).update("UPDATE dispatch_workers SET ended_at = ended_at - ?", age.toMillis());
 
-            try (ConfigurableApplicationContext second = start(pool)) {
-                Workers<String> mails = mailsOf(second);
-                await().untilAsserted(() -> assertThat(mails.findEnded("Bob").map(Ended::lastFailure))
-                        .contains(FAILURE));
-                assertThat(bean.attempts).hasValue(3);
-                assertThat(mails.findEnded("Ada"))
-                        .contains(new Ended<>("Ada", "bounced", bounced.at().minus(age), false, FAILURE));
-                assertThat(mails.findEnded("Cy").map(Ended::terminated)).contains(true);
-                assertThat(mails.findEnded("Di")).isEmpty();
+        try (ConfigurableApplicationContext second = start(pool)) {
+            Workers<String> mails = mailsOf(second);
+            await().untilAsserted(() ->
+                    assertThat(mails.findEnded("Bob").map(Ended::lastFailure)).contains(FAILURE));
+            assertThat(bean.attempts).hasValue(3);
+            assertThat(mails.findEnded("Ada"))
+                    .contains(new Ended<>("Ada", "bounced", bounced.at().minus(age), false, FAILURE));
+            assertThat(mails.findEnded("Cy").map(Ended::terminated)).contains(true);
+            assertThat(mails.findEnded("Di")).isEmpty();
 
-                new JdbcTemplate(pool).update("UPDATE dispatch_workers SET finished = NULL WHERE name = 'Cy'");
-                assertThat(mails.findEnded("Cy")).as("an end of unknown cause").isEmpty();
+            new JdbcTemplate(pool).update("UPDATE dispatch_workers SET finished = NULL WHERE name = 'Cy'");
+            assertThat(mails.findEnded("Cy")).as("an end of unknown cause").isEmpty();
 
-                new JdbcTemplate(pool).execute("ALTER TABLE dispatch_workers RENAME TO away");
-                assertThatThrownBy(() -> mails.findEnded("Di")).isInstanceOf(WorkersUnavailableException.class);
-                new JdbcTemplate(pool).execute("ALTER TABLE away RENAME TO dispatch_workers");
-            }
+            new JdbcTemplate(pool).execute("ALTER TABLE dispatch_workers RENAME TO away");
+            assertThatThrownBy(() -> mails.findEnded("Di")).isInstanceOf(WorkersUnavailableException.class);
+            new JdbcTemplate(pool).execute("ALTER TABLE away RENAME TO dispatch_workers");
         }
     }
 
     private ConfigurableApplicationContext start(DataSource pool) {
-        return ItemApplication.on(pool)
-                .web(WebApplicationType.NONE)
-                .initializers(
-                        (GenericApplicationContext context) -> context.registerBean("mails", Mails.class, () -> bean))
+        return ItemApplication.in(dispatch)
+                .storingIn(pool)
+                .beans(context -> context.registerBean("mails", Mails.class, () -> bean))
                 .properties("dispatch.workers.mails.max-attempts=1", "spring.lifecycle.timeout-per-shutdown-phase=3s")
                 .run();
     }
 
-    @SuppressWarnings("unchecked") // the name of the bean says its kind
     private static Workers<String> mailsOf(ConfigurableApplicationContext instance) {
-        return instance.getBean("mailsWorkers", Workers.class);
+        return workers(instance, "mails");
     }
 }

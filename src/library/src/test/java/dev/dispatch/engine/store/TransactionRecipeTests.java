@@ -1,9 +1,13 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ItemApplication;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Kind;
@@ -21,9 +25,9 @@ import java.time.Instant;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -139,89 +143,88 @@ class TransactionRecipeTests {
         }
     }
 
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     @ParameterizedTest
     @DatabaseSource
     void bookedVisitGetsOneNoticeAndACancelledOneGetsNone(TestDatabase database, @TempDir Path folder) {
-        try (HikariDataSource pool = ItemApplication.pool(database.create(folder));
-                ConfigurableApplicationContext instance = ItemApplication.on(pool)
-                        .sources(Application.class)
-                        .web(WebApplicationType.NONE)
-                        .run()) {
-            JdbcTemplate sql = new JdbcTemplate(pool);
-            sql.execute("CREATE TABLE visits (id INT PRIMARY KEY)");
-            sql.execute("CREATE TABLE notices (turn_id CHAR(36) PRIMARY KEY, visit_id INT NOT NULL)");
-            Bookings bookings = instance.getBean(Bookings.class);
+        HikariDataSource pool = dispatch.pool(database.create(folder));
+        ConfigurableApplicationContext instance = ItemApplication.in(dispatch)
+                .storingIn(pool)
+                .sources(Application.class)
+                .run();
+        JdbcTemplate sql = new JdbcTemplate(pool);
+        sql.execute("CREATE TABLE visits (id INT PRIMARY KEY)");
+        sql.execute("CREATE TABLE notices (turn_id CHAR(36) PRIMARY KEY, visit_id INT NOT NULL)");
+        Bookings bookings = instance.getBean(Bookings.class);
 
-            bookings.book(1, Instant.now());
-            bookings.book(2, Instant.now().plus(Duration.ofDays(1)));
-            bookings.cancel(2);
+        bookings.book(1, Instant.now());
+        bookings.book(2, Instant.now().plus(Duration.ofDays(1)));
+        bookings.cancel(2);
 
-            await().untilAsserted(() -> assertThat(sql.queryForList(
-                            "SELECT name FROM dispatch_workers WHERE ended_at IS NOT NULL", String.class))
-                    .containsExactlyInAnyOrder("Visit 1", "Visit 2"));
-            assertThat(sql.queryForList("SELECT visit_id FROM notices", Integer.class))
-                    .containsExactly(1);
-        }
+        await().untilAsserted(() -> assertThat(
+                        sql.queryForList("SELECT name FROM dispatch_workers WHERE ended_at IS NOT NULL", String.class))
+                .containsExactlyInAnyOrder("Visit 1", "Visit 2"));
+        assertThat(sql.queryForList("SELECT visit_id FROM notices", Integer.class))
+                .containsExactly(1);
     }
 
     @ParameterizedTest
     @DatabaseSource
     void messageOfAListenerFollowsThatOfItsTransaction(TestDatabase database, @TempDir Path folder) {
-        try (HikariDataSource pool = ItemApplication.pool(database.createAsRecommended(folder));
-                ConfigurableApplicationContext instance = startWithListener(pool)) {
-            Workers<String> journals = journals(instance);
-            TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(pool));
-            Completed event = new Completed(() -> journals.onCommit().send("Ada", new Entry("listener ")));
+        HikariDataSource pool = dispatch.pool(database.createAsRecommended(folder));
+        ConfigurableApplicationContext instance = startWithListener(pool);
+        Workers<String> journals = journals(instance);
+        TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(pool));
+        Completed event = new Completed(() -> journals.onCommit().send("Ada", new Entry("listener ")));
 
-            transaction.executeWithoutResult(status -> {
-                journals.onCommit().send("Ada", new Entry("commit "));
-                instance.publishEvent(event);
-            });
-            transaction.executeWithoutResult(status -> {
-                journals.onCommit().send("Ada", new Entry("rollback "));
-                instance.publishEvent(event);
-                status.setRollbackOnly();
-            });
-            transaction.setReadOnly(true);
-            transaction.executeWithoutResult(status -> instance.publishEvent(event));
+        transaction.executeWithoutResult(status -> {
+            journals.onCommit().send("Ada", new Entry("commit "));
+            instance.publishEvent(event);
+        });
+        transaction.executeWithoutResult(status -> {
+            journals.onCommit().send("Ada", new Entry("rollback "));
+            instance.publishEvent(event);
+            status.setRollbackOnly();
+        });
+        transaction.setReadOnly(true);
+        transaction.executeWithoutResult(status -> instance.publishEvent(event));
 
-            await().untilAsserted(() ->
-                    assertThat(journals.find("Ada").map(Status::state)).contains("commit listener listener listener "));
-        }
+        await().untilAsserted(() ->
+                assertThat(journals.find("Ada").map(Status::state)).contains("commit listener listener listener "));
     }
 
     @Test
     @Slow
     void otherChangesOfAListenerAreVisibleAtOnceButBlockSqlite(@TempDir Path folder, CapturedOutput log) {
         String url = TestDatabase.SQLITE.createAsRecommended(folder);
-        try (HikariDataSource pool = ItemApplication.pool(url);
-                ConfigurableApplicationContext instance = startWithListener(pool)) {
-            new TransactionTemplate(new JdbcTransactionManager(pool))
-                    .executeWithoutResult(status -> instance.publishEvent(new Completed(() -> {
-                        journals(instance).onCommit().enlist("Bob", "new");
-                        journals(instance)
-                                .send(
-                                        "Ada",
-                                        new Entry(journals(instance)
-                                                .find("Bob")
-                                                .orElseThrow()
-                                                .state()));
-                    })));
+        HikariDataSource pool = dispatch.pool(url);
+        ConfigurableApplicationContext instance = startWithListener(pool);
+        new TransactionTemplate(new JdbcTransactionManager(pool))
+                .executeWithoutResult(status -> instance.publishEvent(new Completed(() -> {
+                    journals(instance).onCommit().enlist("Bob", "new");
+                    journals(instance)
+                            .send(
+                                    "Ada",
+                                    new Entry(journals(instance)
+                                            .find("Bob")
+                                            .orElseThrow()
+                                            .state()));
+                })));
 
-            await().until(() -> OpenStores.names(url, "dispatch_workers").contains("Ada"));
-            assertThat(log).contains("Calls are not durable");
-        }
+        await().until(() -> TestDatabase.names(url, "dispatch_workers").contains("Ada"));
+        assertThat(log).contains("Calls are not durable");
     }
 
-    private static ConfigurableApplicationContext startWithListener(DataSource pool) {
-        return ItemApplication.on(pool)
+    private ConfigurableApplicationContext startWithListener(DataSource pool) {
+        return ItemApplication.in(dispatch)
+                .storingIn(pool)
                 .sources(Application.class, Journals.class, Listener.class)
-                .web(WebApplicationType.NONE)
                 .run("--logging.level.dev.dispatch.engine.store.save=warn");
     }
 
-    @SuppressWarnings("unchecked") // the name of the bean says its kind
     private static Workers<String> journals(ConfigurableApplicationContext instance) {
-        return instance.getBean("journalsWorkers", Workers.class);
+        return workers(instance, "journals");
     }
 }

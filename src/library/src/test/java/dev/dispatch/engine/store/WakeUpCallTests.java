@@ -1,12 +1,16 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.engine.store.outbox.RelayNotifier.WakeUp;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ItemApplication;
+import dev.dispatch.fixtures.ItemApplication.Item;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.member.PeerMessage;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
@@ -17,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -25,24 +30,26 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Slow
 class WakeUpCallTests {
 
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final Set<String> named = ConcurrentHashMap.newKeySet();
 
     @Test
     void commitNamesItsWorkersToTheirOwnersUnlessItIsAFanOut(@TempDir Path folder) {
-        try (HikariDataSource pool = ItemApplication.pool(TestDatabase.H2.create(folder));
-                TwoInstances cluster = new TwoInstances(() -> ItemApplication.on(pool))) {
-            @SuppressWarnings("unchecked")
-            Workers<Item> items = cluster.contexts.get(0).getBean(Workers.class);
-            TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(pool));
-            List<AtomicBoolean> passes =
-                    cluster.awaitMembers().stream().map(this::listenAt).toList();
+        HikariDataSource pool = dispatch.pool(TestDatabase.H2.create(folder));
+        var first = ItemApplication.in(dispatch).storingIn(pool).run();
+        ItemApplication.in(dispatch).storingIn(pool).run();
+        Workers<Item> items = workers(first, "items");
+        TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(pool));
+        List<AtomicBoolean> passes =
+                dispatch.awaitMembers().stream().map(this::listenAt).toList();
 
-            transaction.executeWithoutResult(status -> names("Fan-out", 1_000).forEach(items.onCommit()::run));
-            passes.forEach(isRequested -> await().untilTrue(isRequested));
-            transaction.executeWithoutResult(status -> names("Item", 50).forEach(items.onCommit()::run));
+        transaction.executeWithoutResult(status -> names("Fan-out", 1_000).forEach(items.onCommit()::run));
+        passes.forEach(isRequested -> await().untilTrue(isRequested));
+        transaction.executeWithoutResult(status -> names("Item", 50).forEach(items.onCommit()::run));
 
-            await().untilAsserted(() -> assertThat(named).hasSameElementsAs(names("Item", 50)));
-        }
+        await().untilAsserted(() -> assertThat(named).hasSameElementsAs(names("Item", 50)));
     }
 
     private static List<String> names(String prefix, int count) {

@@ -9,6 +9,7 @@ import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.Tombstone.Cause;
@@ -37,9 +38,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,9 @@ class WorkerTableTests {
     @TempDir
     static Path folder = Path.of("");
 
+    @RegisterExtension
+    final OpenStores stores = new OpenStores();
+
     private final TestDatabase database;
     private final DataSource pool;
     private final HikariDataSource application;
@@ -82,20 +86,14 @@ class WorkerTableTests {
                         : "jdbc:h2:mem:" + UUID.randomUUID() + memoryOptions);
         this.database = database;
         this.pool = TestDatabase.connect(url);
-        this.application = ItemApplication.pool(url);
-        this.table = TestDatabase.table(new ApplicationDatabase(application));
+        this.application = stores.pool(url);
+        this.table = stores.table(new ApplicationDatabase(application));
     }
 
     @BeforeEach
     void open() {
         table.open();
         var unused = table.database().query(jdbc -> jdbc.update("DELETE FROM dispatch_workers"));
-    }
-
-    @AfterEach
-    void close() {
-        table.database().disconnect();
-        application.close();
     }
 
     static WorkerSnapshot worker(

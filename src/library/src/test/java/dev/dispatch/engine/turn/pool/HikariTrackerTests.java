@@ -15,6 +15,7 @@ import com.zaxxer.hikari.HikariPoolMXBean;
 import com.zaxxer.hikari.metrics.IMetricsTracker;
 import com.zaxxer.hikari.metrics.micrometer.MicrometerMetricsTrackerFactory;
 import com.zaxxer.hikari.pool.HikariPool;
+import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.LoggedWarnings;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -46,14 +46,15 @@ class HikariTrackerTests {
     @RegisterExtension
     final LoggedWarnings warnings = new LoggedWarnings(HikariTracker.class);
 
-    @AutoClose
-    final HikariDataSource pool = newPool();
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
+    private final HikariDataSource pool = newPool();
 
     private final HikariTracker tracker = new HikariTracker("dataSource", pool);
 
-    private static HikariDataSource newPool() {
-        HikariDataSource created = new HikariDataSource();
-        created.setJdbcUrl("jdbc:h2:mem:");
+    private HikariDataSource newPool() {
+        HikariDataSource created = dispatch.pool("jdbc:h2:mem:");
         created.setMaximumPoolSize(1);
         return created;
     }

@@ -7,6 +7,7 @@ import static org.mockito.Mockito.when;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
+import dev.dispatch.fixtures.DispatchExtension;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.support.GenericApplicationContext;
@@ -51,6 +53,10 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Turns on real pools of ten connections. The clock moves only when a test says so. */
 class PoolLimitTests {
+
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
     private final GenericApplicationContext application = new GenericApplicationContext();
     private final HikariDataSource pool = pool("dataSource");
     private final HikariDataSource reports = pool("reports");
@@ -63,8 +69,7 @@ class PoolLimitTests {
     private List<PoolGate> gates = List.of();
 
     private HikariDataSource pool(String bean) {
-        HikariDataSource created = new HikariDataSource();
-        created.setJdbcUrl("jdbc:h2:mem:");
+        HikariDataSource created = dispatch.pool("jdbc:h2:mem:");
         created.setMaximumPoolSize(10);
         created.setConnectionTimeout(600_000);
         application.registerBean(bean, HikariDataSource.class, () -> created);
