@@ -1,0 +1,112 @@
+package dev.dispatch.functional.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.HookedApplication;
+import dev.dispatch.fixtures.InstanceBuilder;
+import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Nightly;
+import dev.dispatch.testing.Slow;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.SpringApplication;
+
+/** An application with the shutdown hook of Spring Boot is told to stop while its engine starts. */
+@Slow
+class StopDuringStartTests {
+    private static final int SIGTERM_STATUS = 143;
+
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
+    private final String cluster = "--dispatch.cluster.name=stopped-" + FreePorts.first();
+
+    static class StoppedApplication {
+        /** The first arguments are the port, and the class of the bean or event after which the process stops. */
+        public static void main(String[] arguments) {
+            SpringApplication application = new InstanceBuilder(HookedApplication.class)
+                    .inCluster(Integer.parseInt(arguments[0]))
+                    .beans(HookedApplication.hook(bean -> {
+                        if (bean.getClass().getSimpleName().equals(arguments[1])) {
+                            new Thread(() -> System.exit(SIGTERM_STATUS)).start();
+                            waitLikeHazelcast();
+                        }
+                        return bean;
+                    }))
+                    .build();
+            // Otherwise the process can end before Spring Boot has reported the failed start
+            CompletableFuture<Boolean> reported = new CompletableFuture<>();
+            application.addInitializers(
+                    context -> SpringApplication.getShutdownHandlers().add(reported::join));
+            try {
+                application.run(arguments);
+            } finally {
+                reported.complete(true);
+            }
+        }
+
+        /** Spring interrupts only a thread that waits without a timeout. */
+        private static void waitLikeHazelcast() {
+            try {
+                new CompletableFuture<>()
+                        .completeOnTimeout("answer", 1, TimeUnit.SECONDS)
+                        .get();
+            } catch (InterruptedException | ExecutionException e) {
+                LoggerFactory.getLogger(StoppedApplication.class).error("The wait has failed", e);
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none, HazelcastInstanceProxy", "sqlite, MemberLifecycle"})
+    void stopIsQuiet(String store, String bean, @TempDir Path folder) throws Exception {
+        assertStopsQuietly(store, bean, folder);
+    }
+
+    /** The instances share a store, but search for each other at different ports. */
+    @Test
+    @Nightly
+    void stopOfAnInstanceThatHasMissedItsPeerIsQuiet(@TempDir Path folder) throws Exception {
+        var first = dispatch.application(HookedApplication.class)
+                .run(cluster, "--dispatch.store.type=sqlite", "--dispatch.store.file=" + folder.resolve("db"));
+        assertStopsQuietly("sqlite", "ContextStartedEvent", folder);
+        assertThat(first.isRunning()).isTrue();
+    }
+
+    private void assertStopsQuietly(String store, String bean, Path folder) throws Exception {
+        Path log = folder.resolve("log");
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        StoppedApplication.class.getName(),
+                        String.valueOf(FreePorts.first()),
+                        bean,
+                        cluster,
+                        "--logging.level.com.hazelcast=warn",
+                        "--logging.level.dev.dispatch=info",
+                        "--dispatch.store.type=" + store,
+                        "--dispatch.store.file=" + folder.resolve("db"))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
+            assertThat(log).content().doesNotContain(" ERROR ", "\tat ").contains("Stopped during the start");
+            assertThat(process.exitValue()).isEqualTo(SIGTERM_STATUS);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}

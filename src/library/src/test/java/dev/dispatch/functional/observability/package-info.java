@@ -1,0 +1,5 @@
+/** Health, metrics, alerts and traces. */
+@NullMarked
+package dev.dispatch.functional.observability;
+
+import org.jspecify.annotations.NullMarked;

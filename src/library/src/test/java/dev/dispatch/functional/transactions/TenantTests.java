@@ -1,0 +1,167 @@
+package dev.dispatch.functional.transactions;
+
+import static dev.dispatch.fixtures.DispatchExtension.workers;
+import static dev.dispatch.fixtures.TenantRouter.TENANT;
+import static dev.dispatch.fixtures.TestDatabase.connect;
+import static dev.dispatch.fixtures.TestDatabase.names;
+import static dev.dispatch.fixtures.TestDatabase.sql;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.dispatch.engine.store.StoreInternals;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.ItemApplication;
+import dev.dispatch.fixtures.ItemApplication.Item;
+import dev.dispatch.fixtures.TenantRouter;
+import dev.dispatch.fixtures.TestDatabase;
+import dev.dispatch.testing.DatabaseSource;
+import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.Workers;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** The application has a router, which chooses a database by the tenant of the calling thread. */
+@ExtendWith(OutputCaptureExtension.class)
+@Slow
+class TenantTests {
+    private static final String WARNING = "is not on the database of the store";
+    private static final String SHOW_WARNING = "--logging.level.dev.dispatch.worker=warn";
+    private static final Item ASLEEP = new Item("asleep", 0, 0, 0);
+
+    @RegisterExtension
+    final DispatchExtension dispatch = new DispatchExtension();
+
+    @TempDir
+    Path folder = Path.of("");
+
+    @AfterEach
+    void forgetTenant() {
+        TENANT.remove();
+    }
+
+    private ConfigurableApplicationContext start(DataSource store) {
+        return ItemApplication.in(dispatch).storingIn(store).run(SHOW_WARNING);
+    }
+
+    private String databaseWithTables(TestDatabase database) {
+        String url = database.create(folder);
+        StoreInternals.createTables(url);
+        return url;
+    }
+
+    /** Enlists one worker in a commit, one in a rollback, and one without a transaction. */
+    private static void assertChangesArrive(ConfigurableApplicationContext instance, DataSource router, String tenant) {
+        Workers<Item> items = workers(instance, "items");
+        TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(router));
+        TENANT.set(tenant);
+
+        transaction.executeWithoutResult(status -> {
+            items.onCommit().enlist("Undone at " + tenant, ASLEEP);
+            status.setRollbackOnly();
+        });
+        transaction.executeWithoutResult(status -> items.onCommit().enlist("Committed at " + tenant, ASLEEP));
+        items.onCommit().enlist("Plain at " + tenant, ASLEEP);
+
+        await().until(() -> items.find("Committed at " + tenant).isPresent());
+        await().until(() -> items.find("Plain at " + tenant).isPresent());
+        assertThat(items.find("Undone at " + tenant)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @DatabaseSource({"POSTGRESQL", "H2", "SQLITE"})
+    void changeInTheDatabaseOfATenantArrivesWithAWarning(TestDatabase database, CapturedOutput log) {
+        String withTables = databaseWithTables(database);
+        DataSource router = new LazyConnectionDataSourceProxy(new TenantRouter(
+                dispatch.pool(database.create(folder)),
+                Map.of("tables", dispatch.pool(withTables), "bare", dispatch.pool(database.create(folder)))));
+
+        try (ConfigurableApplicationContext instance = start(router)) {
+            assertChangesArrive(instance, router, "tables");
+            assertChangesArrive(instance, router, "bare");
+        }
+
+        assertThat(names(withTables, "dispatch_outbox")).isEmpty();
+        assertThat(log).containsOnlyOnce(WARNING);
+    }
+
+    @Test
+    void otherAddressOfTheStoreKeepsItsOutboxButACopyDoesNot(CapturedOutput log) {
+        String url = databaseWithTables(TestDatabase.POSTGRESQL);
+        String copy = databaseWithTables(TestDatabase.POSTGRESQL);
+        String clerk = "clerk" + System.nanoTime();
+        sql(url).execute(
+                        "CREATE SCHEMA north; CREATE USER %1$s PASSWORD '%2$s'; GRANT SELECT, INSERT ON dispatch_outbox TO %1$s"
+                                .formatted(clerk, PostgresqlServer.PASSWORD));
+        DataSource router = new TenantRouter(
+                dispatch.pool(url),
+                Map.of(
+                        "schema", connect(url + "?currentSchema=north"),
+                        "clerk",
+                                new DriverManagerDataSource(
+                                        url + "?ApplicationName=clerk", clerk, PostgresqlServer.PASSWORD),
+                        "copy", connect(copy)));
+
+        ConfigurableApplicationContext instance = start(router);
+        await().until(() ->
+                !sql(url).queryForList("SELECT process FROM dispatch_instances").isEmpty());
+        List.of("default", "schema", "clerk").forEach(tenant -> assertChangesArrive(instance, router, tenant));
+        assertThat(log).doesNotContain(WARNING).containsOnlyOnce("Grant its user SELECT on dispatch_instances");
+
+        sql(copy)
+                .update(
+                        "INSERT INTO dispatch_instances SELECT * FROM json_populate_record(NULL::dispatch_instances, ?::json)",
+                        sql(url).queryForObject(
+                                        "SELECT row_to_json(own)::text FROM dispatch_instances own", String.class));
+        sql(copy).update("UPDATE dispatch_instances SET seen_at = seen_at - 60000");
+        assertChangesArrive(instance, router, "copy");
+    }
+
+    @ParameterizedTest
+    @DatabaseSource({"MYSQL", "MARIADB"})
+    void tenantOnTheServerOfTheStoreKeepsItsOutbox(TestDatabase database, CapturedOutput log) {
+        String url = database.create(folder);
+        DataSource router =
+                new TenantRouter(dispatch.pool(url), Map.of("north", connect(databaseWithTables(database))));
+
+        try (ConfigurableApplicationContext instance = start(router)) {
+            await().until(() -> !sql(url).queryForList("SELECT process FROM dispatch_instances")
+                    .isEmpty());
+            assertChangesArrive(instance, router, "north");
+        }
+
+        assertThat(log).doesNotContain(WARNING);
+    }
+
+    /** As the manual recommends. */
+    @Test
+    void centralPoolKeepsTheWorkersOfAllTenants(CapturedOutput log) {
+        String central = TestDatabase.POSTGRESQL.create(folder);
+        DataSource router = new TenantRouter(null, Map.of("north", connect(TestDatabase.POSTGRESQL.create(folder))));
+
+        try (ConfigurableApplicationContext instance = ItemApplication.in(dispatch)
+                .storingIn(dispatch.pool(central))
+                .singleton("router", router)
+                .run(SHOW_WARNING, "--dispatch.store.data-source=database")) {
+            assertChangesArrive(instance, router, "north");
+        }
+
+        assertThat(names(central, "dispatch_workers")).containsExactly("Committed at north", "Plain at north");
+        assertThat(log).containsOnlyOnce(WARNING);
+    }
+}
