@@ -41,7 +41,9 @@ public final class EngineInternals {
         return contextOf(engine(application));
     }
 
-    /** Returns the {@link #context} if this bean is the engine, for a test that acts before the application has started. */
+    /**
+     * Returns the {@link #context} if this bean is the engine, for a test that acts before the application has started.
+     */
     public static Optional<ConfigurableApplicationContext> contextIfEngine(Object bean) {
         return bean instanceof WorkerEngine engine ? Optional.of(contextOf(engine)) : Optional.empty();
     }
