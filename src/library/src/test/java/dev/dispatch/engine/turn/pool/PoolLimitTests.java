@@ -2,6 +2,7 @@ package dev.dispatch.engine.turn.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
@@ -267,7 +268,7 @@ class PoolLimitTests {
     void kindDoesNotBackOffWhileThePoolOpensItsConnections() throws SQLException {
         DataSource slowDatabase = mock();
         AtomicInteger opened = new AtomicInteger();
-        when(slowDatabase.getConnection())
+        when(slowDatabase.getConnection(any(), any()))
                 .then(call -> opened.getAndIncrement() == 0 || end.join()
                         ? DriverManager.getConnection("jdbc:h2:mem:")
                         : null);
