@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -91,9 +91,11 @@ public final class EngineInternals {
         return engine(application).runningKinds().rosters(kind);
     }
 
-    public static List<HealthIndicator> healthIndicators(ApplicationContext application) {
-        return List.copyOf(
-                application.getBeansOfType(DispatchHealthIndicator.class).values());
+    /** What each health indicator of Dispatch reports. An application has one at most. */
+    public static List<Health> health(ApplicationContext application) {
+        return application.getBeansOfType(DispatchHealthIndicator.class).values().stream()
+                .map(DispatchHealthIndicator::health)
+                .toList();
     }
 
     /** Calls the method that reads a setting of the console, because no bean exposes these settings. */

@@ -145,8 +145,8 @@ class HealthTests {
     })
     void settingsSwitchTheIndicatorOff(String setting, int indicators) {
         var application = UnstartedApplication.in(dispatch).run("--" + setting);
-        assertThat(EngineInternals.healthIndicators(application))
+        assertThat(EngineInternals.health(application))
                 .hasSize(indicators)
-                .allMatch(each -> Status.UNKNOWN.equals(each.health().getStatus()));
+                .allMatch(each -> Status.UNKNOWN.equals(each.getStatus()));
     }
 }
