@@ -17,7 +17,8 @@ import java.lang.annotation.Target;
  * </code></pre>
  *
  * <p>Each such job is a worker of the kind {@code recurring}. So a run is retried after an exception, and repeated if its
- * instance is lost. The console runs and pauses jobs, and so does the bean {@code @Qualifier("recurring") Workers<?>}.
+ * instance is lost. The console runs and pauses jobs. To do that from code, inject
+ * {@code @Qualifier("recurring") Workers<?> jobs}, and call {@code jobs.run("report")}, {@code pause} or {@code resume}.
  * A job that is terminated or finishes is enlisted again within about 30 seconds.
  *
  * <p>A run is interrupted after one hour. {@code dispatch.recurring.<name>.timeout} changes that for one job, and

@@ -9,11 +9,13 @@ public interface Turn {
     String name();
 
     /**
-     * A UUID for this turn, for example for the header {@code Idempotency-Key}. It is the same in every attempt, unless a caller changes the state
-     * between two of them. For a message, it derives from the idempotency key if there is one, and never changes.
+     * A UUID for this turn, for example for the header {@code Idempotency-Key}. It is normally the same in every
+     * attempt.
      *
-     * <p>A retry gets a new id after {@link Workers#update} or {@link Workers#put} of another state, or after a message
-     * that changes the schedule.
+     * <p>The retry of a scheduled turn gets a new id after {@link Workers#update} or {@link Workers#put} of another
+     * state, or after a message that changes the schedule.
+     *
+     * <p>The id for a message never changes. It derives from the idempotency key, if there is one.
      */
     String id();
 

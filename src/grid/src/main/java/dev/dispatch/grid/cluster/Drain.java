@@ -29,14 +29,12 @@ import org.springframework.stereotype.Component;
  *
  * <p>A drain demotes the instance to a lite member, and a resume promotes it again. A drained instance does not resume
  * by itself when it loses the others. Otherwise a machine that is disconnected for maintenance would run all stored
- * workers a second time.
+ * workers a second time. But if the last active instance stops gracefully, it resumes a drained one.
  *
  * <p>An instance also stays a lite member while its application starts, unless the others need it. With a member list,
  * each promotion needs a permit.
  *
  * <p>A caller-only instance is drained from its start, and is never promoted.
- *
- * <p>If the last active instance stops gracefully, a drained one does resume by itself.
  */
 @Component
 public class Drain implements DisposableBean {
