@@ -64,7 +64,19 @@ class SecondConnectionTests {
         while (held.size() < 8) {
             held.add(pool.getConnection());
         }
-        startBacklog("Brief", () -> sql.execute("SELECT 1"));
+        AtomicInteger begun = new AtomicInteger();
+        CompletableFuture<Boolean> hasQueue = new CompletableFuture<>();
+        startBacklog("Brief", () -> {
+            begun.incrementAndGet();
+            sql.execute("SELECT 1");
+            hasQueue.join(); // or one thread could take all turns, and none would wait
+        });
+        try {
+            // Two turns are inside, and the third has had the time to reach the gate
+            await().during(Duration.ofMillis(200)).until(() -> begun.get() > 2);
+        } finally {
+            hasQueue.complete(true);
+        }
         await().until(() -> tasks.ended.get() == BACKLOG);
     }
 
