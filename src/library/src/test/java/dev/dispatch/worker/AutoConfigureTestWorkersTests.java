@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -108,6 +109,14 @@ class AutoConfigureTestWorkersTests {
         mails.pass(Duration.ZERO);
 
         assertThat(notifiedTests).containsExactly(test, test);
+    }
+
+    @Test
+    void anAspectCanSubclassTheBeanOfTheInstances(@Autowired WorkerInstances instances) {
+        ProxyFactory aspect = new ProxyFactory(instances);
+        aspect.setProxyTargetClass(true);
+
+        assertThat(((WorkerInstances) aspect.getProxy()).names()).isEqualTo(instances.names());
     }
 
     @Test

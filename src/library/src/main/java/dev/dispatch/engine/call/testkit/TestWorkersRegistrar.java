@@ -50,7 +50,7 @@ public final class TestWorkersRegistrar implements ImportBeanDefinitionRegistrar
             reader.registerBean(ManualClock.class, CLOCK, () -> clock);
             reader.registerBean(ClockBeans.class, "dispatchTestClockBeans", () -> new ClockBeans(clock));
             reader.registerBean(Events.class, "dispatchTestEvents");
-            reader.registerBean(OneInstance.class, "dispatch.instances", () -> new OneInstance(ManualRoster.INSTANCE));
+            reader.registerBean(OneInstance.class, "dispatch.instances", OneInstance::new);
             reader.registerBean(Rollback.class, "dispatchTestRollback", () -> new Rollback(clock));
             reader.registerBean(
                     WorkersRegistrar.class,
@@ -92,10 +92,16 @@ public final class TestWorkersRegistrar implements ImportBeanDefinitionRegistrar
     /** Holds the publisher of the context, which can be injected but not looked up. */
     record Events(ApplicationEventPublisher publisher) {}
 
-    private record OneInstance(String ownName) implements WorkerInstances {
+    /** Not a record, because an aspect of the application needs a subclass. */
+    static class OneInstance implements WorkerInstances {
+        @Override
+        public String ownName() {
+            return ManualRoster.INSTANCE;
+        }
+
         @Override
         public List<String> names() {
-            return List.of(ownName);
+            return List.of(ownName());
         }
     }
 
