@@ -14,6 +14,7 @@ import dev.dispatch.worker.MailboxFullException;
 import dev.dispatch.worker.MessageFailedException;
 import dev.dispatch.worker.MessageRejectedException;
 import dev.dispatch.worker.OnCommit;
+import dev.dispatch.worker.Pipelined;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.Schedule;
@@ -23,7 +24,9 @@ import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.WorkerGaveUpEvent;
+import dev.dispatch.worker.WorkerInstances;
 import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.WorkerWatch;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
@@ -44,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * 5596eab3, and 9ad7f5fa has the types of 5d735c8a.
  */
 @ParameterizedClass
-@ValueSource(strings = {"35a3e0a", "732c7881", "5596eab3", "5d735c8a"})
+@ValueSource(strings = {"35a3e0a", "732c7881", "5596eab3", "5d735c8a", "a7887636"})
 class ReleasedTypesTests {
     private static final List<Class<?>> TYPES = List.of(
             AutoConfigureTestWorkers.class,
@@ -57,6 +60,7 @@ class ReleasedTypesTests {
             MessageFailedException.class,
             MessageRejectedException.class,
             OnCommit.class,
+            Pipelined.class,
             Receiver.class,
             Recurring.class,
             RegistryUnavailableException.class,
@@ -67,7 +71,9 @@ class ReleasedTypesTests {
             UnreadableStateException.class,
             Worker.class,
             WorkerGaveUpEvent.class,
+            WorkerInstances.class,
             WorkerMessage.class,
+            WorkerWatch.class,
             Workers.class,
             WorkersUnavailableException.class);
     private static final String ABSTRACT = ": abstract ";

@@ -136,6 +136,11 @@ class ReleasedWorkersTests {
         assertAccountsOpenWhole(TestDatabase.POSTGRESQL, "9ad7f5fa/workers", (api, sql) -> {});
     }
 
+    @Test
+    void storeOfA7887636OpensWholeWithItsMessagesKeysAndJob() throws IOException {
+        assertAccountsOpenWhole(TestDatabase.POSTGRESQL, "a7887636/workers", (api, sql) -> {});
+    }
+
     /** The script has the row that 9ad7f5fa added to its store when a user paused the kind. */
     @Test
     void kindThat9ad7f5faPausedWaitsUntilItIsResumed() throws IOException {

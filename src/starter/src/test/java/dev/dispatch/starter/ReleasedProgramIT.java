@@ -31,6 +31,8 @@ class ReleasedProgramIT {
             new Release("5596eab3", "com.example.bank.Bank", "The bank is open", Builds.TEST_LIBRARIES);
     private static final Release POST =
             new Release("5d735c8a", "com.example.post.Post", "The post office is open", Builds.TEST_LIBRARIES);
+    private static final Release AUCTION =
+            new Release("a7887636", "com.example.auction.Auction", "The auction is open", Builds.TEST_LIBRARIES);
     private static final Path SOURCES = Path.of("src/starter/src/test/resources/released");
     private static final int SIGTERM_STATUS = 143;
 
@@ -54,6 +56,11 @@ class ReleasedProgramIT {
     @Test
     void programOf5d735c8aStillCompiles() throws IOException {
         compile(POST, Host.JAR);
+    }
+
+    @Test
+    void programOfA7887636StillCompiles() throws IOException {
+        compile(AUCTION, Host.JAR);
     }
 
     @Test
@@ -133,6 +140,17 @@ class ReleasedProgramIT {
                         "Parcels " + outcomes);
         assertThat(run(POST, Host.JAR, database))
                 .contains("Tested " + outcomes, "Found " + outcomes, "Parcels " + outcomes);
+    }
+
+    @Test
+    void programOfA7887636ContinuesFromTheLatestRelease() throws Exception {
+        String database = PostgresqlServer.shared().createDatabase();
+        Path released = Builds.latestCompatibleStarter(folder);
+        compile(AUCTION, released);
+        List<String> atEachStart = List.of("Tested 100 bids", "The only instance runs the lot: true");
+
+        assertThat(run(AUCTION, released, database)).contains(atEachStart).contains("Watched 100 bids");
+        assertThat(run(AUCTION, Host.JAR, database)).contains(atEachStart).contains("Watched 200 bids");
     }
 
     @Test

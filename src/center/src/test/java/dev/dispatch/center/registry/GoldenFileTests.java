@@ -93,7 +93,7 @@ class GoldenFileTests extends SharedClusterTest {
         serialization = serialization(gotham.hazelcast());
     }
 
-    /** 962c71c0 writes the same bytes as bd7e38c7, and 9ad7f5fa the same as 5d735c8a. */
+    /** 962c71c0 writes the same bytes as bd7e38c7, and 9ad7f5fa and a7887636 the same as 5d735c8a. */
     @Test
     void objectsOfEarlierVersionsAreRead() {
         assertThat(FIXTURES.toFile().listFiles((folder, name) -> name.endsWith(".txt")))

@@ -29,7 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The file of a released version, after a graceful stop. */
 @ParameterizedClass
-@ValueSource(strings = {"9602d68", "bd7e38c7", "962c71c0", "5d735c8a", "9ad7f5fa"})
+@ValueSource(strings = {"9602d68", "bd7e38c7", "962c71c0", "5d735c8a", "9ad7f5fa", "a7887636"})
 class ReleasedStoreTests {
     private static final Path RELEASED = Path.of("src/center/src/test/resources/released");
     private static final TurnRules RULES = new TurnRules(Duration.ofSeconds(1), 0.25, 0.5, 40, 40);
