@@ -21,12 +21,13 @@ import org.jspecify.annotations.Nullable;
  *   <li>The last connection of the share is reserved for a lane that holds none.
  * </ol>
  *
- * <p>The application's fifth has two exceptions. One turn for every four connections may always be inside, so that a
- * busy application cannot stop the turns. And slow lanes can take the reserve too, so a quick lane that holds no
- * connection may borrow one, if that leaves the application another one.
+ * <p>The application's fifth has two exceptions. Turns are guaranteed a quarter of the pool, so that a busy application
+ * cannot stop them. And slow lanes can take the reserve too, so a quick lane that holds no connection may borrow one,
+ * if that leaves the application another one.
  *
- * <p>The first exception counts the turns inside, rather than their connections, because a turn may take another
- * connection. The gate cannot delay that one, and on another thread it looks like the application's. Thread-safe.
+ * <p>A turn that has returned its connection may take another one. So the guarantee admits one turn for every four
+ * connections at once, and further ones only at the {@linkplain PoolPace pace} of their lane. Where the gate cannot
+ * know enough, it protects the application first, but it never lets a lane stop. Thread-safe.
  *
  * <p>A lone busy lane leaves the reserve idle, because lending it would let slow lanes starve quick ones. Compare
  * {@code bin/measure pool-sweep} and {@code bin/measure pool-mix CHECKS COLD} before and after you change this rule.
@@ -133,12 +134,13 @@ public final class PoolGate {
     synchronized PoolUsage.@Nullable Pass tryEnter(Lane lane) {
         int used = usage.countUsed();
         int held = Math.min(used, usage.holders());
-        if (!hasRoom(lane, used, held)) {
+        long now = clock.millis();
+        lane.account.pace.observe(used - held, lane.account.hasTurnInside(), now);
+        if (!hasRoom(lane, used, held, now)) {
             pool.tracker().install(); // only now, so that a pool without contention stays untouched
             return null;
         }
 
-        long now = clock.millis();
         int turnsAhead = 0;
         Lane first = lane;
         for (Lane other : lanes) {
@@ -146,30 +148,43 @@ public final class PoolGate {
             if (other != lane
                     && waiting > 0
                     && other.account.precedes(lane.account, now)
-                    && hasRoom(other, used, held)) {
+                    && hasRoom(other, used, held, now)) {
                 turnsAhead += waiting;
                 first = other.account.precedes(first.account, now) ? other : first;
             }
         }
-        if (turnsAhead > 0 && !hasRoom(lane, used + turnsAhead, held + turnsAhead)) {
+        if (turnsAhead > 0 && !hasRoom(lane, used + turnsAhead, held + turnsAhead, now)) {
             LockSupport.unpark(first.head); // or the connection would be idle until that turn polls again
             return null;
         }
+        lane.account.pace.onEntry(used - held, now);
         return usage.admit(lane.account);
     }
 
     /** {@code used} counts all connections in use, and {@code held} only those of turns. */
-    private boolean hasRoom(Lane lane, int used, int held) {
-        boolean hasTurnInside = lane.account.hasTurnInside();
-        // Long turns without a connection must not use up the guarantee while the application itself waits for a call
-        boolean isFirstCall = lane.hasCalls && !hasTurnInside;
-        if (held < guaranteedTurns() && (isFirstCall || usage.inside() < guaranteedTurns())) {
+    private boolean hasRoom(Lane lane, int used, int held, long now) {
+        return hasRoomInShare(lane, used, held) || hasRoomInGuarantee(lane, used - held, held, now);
+    }
+
+    private boolean hasRoomInGuarantee(Lane lane, int others, int held, long now) {
+        // An untracked turn may have left its work to other threads. If it counted, it could stop all lanes for hours
+        int untracked = others > held ? usage.untrackedHolders() : 0;
+        if (held - untracked >= guaranteedTurns()) {
+            return false;
+        }
+        if (usage.inside() < guaranteedTurns()) {
             return true;
         }
+        return lane.account.hasTurnInside()
+                ? lane.account.pace.allowsAnother(others, now)
+                : lane.hasCalls || lane.account.pace.hasRested(now);
+    }
+
+    private boolean hasRoomInShare(Lane lane, int used, int held) {
         int size = pool.size().getAsInt();
         int share = Math.max(1, size - Math.max(1, size / 5));
         // If others use more than the application's fifth, the turns inside may have asked for those connections
-        if (lane.account.holdsAny() || (hasTurnInside && used - held > size - share)) {
+        if (lane.account.holdsAny() || (lane.account.hasTurnInside() && used - held > size - share)) {
             int reserve = lanes.size() > 1 && lane.account.holdsAny() ? 1 : 0;
             return used < share - reserve;
         }

@@ -35,6 +35,8 @@ final class PoolUsage {
 
     /** The usage of one lane. Changes only under the lock of the {@link PoolUsage}. */
     static final class Account {
+        final PoolPace pace = new PoolPace();
+
         private final AtomicInteger holders = new AtomicInteger();
         private final AtomicInteger inside = new AtomicInteger();
         private volatile boolean isQuick;
@@ -74,8 +76,11 @@ final class PoolUsage {
         private final Account account;
         private @Nullable Runnable stopTracking;
         private int connections;
-        private long changedAt = clock.millis();
+        private final long enteredAt = clock.millis();
+        private long changedAt = enteredAt;
         private long heldMillis;
+        private long firstHoldMillis;
+        private boolean hasHeld;
 
         private Pass(Account account) {
             this.account = account;
@@ -119,6 +124,12 @@ final class PoolUsage {
     /** How many turns of all lanes are inside. */
     synchronized int inside() {
         return inside;
+    }
+
+    /** How many of the {@link #holders} are only assumed to hold a connection. */
+    synchronized int untrackedHolders() {
+        return formerHolders.size()
+                + (int) holders.stream().filter(pass -> !pass.isTracked()).count();
     }
 
     /** How many turns may be holders. */
@@ -190,6 +201,8 @@ final class PoolUsage {
         if (pass.connections > 0) {
             long millis = Math.abs(now - pass.changedAt);
             pass.heldMillis += millis;
+            pass.firstHoldMillis = pass.hasHeld ? pass.firstHoldMillis : millis;
+            pass.hasHeld = true;
             pass.account.lastHoldMillis = millis;
             pass.account.returnedAt = now;
         }
@@ -206,6 +219,10 @@ final class PoolUsage {
         inside--;
         pass.account.inside.decrementAndGet();
         pass.account.isQuick = pass.heldMillis < QUICK_MILLIS;
+        if (pass.isTracked()) {
+            long now = clock.millis();
+            pass.account.pace.onEnd(Math.abs(now - pass.enteredAt), pass.firstHoldMillis, pass.heldMillis, now);
+        }
     }
 
     private void endArrival(Pass pass) {

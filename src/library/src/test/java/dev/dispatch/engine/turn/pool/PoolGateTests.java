@@ -152,6 +152,66 @@ class PoolGateTests {
         assertThat(pool.tryEnter(imports)).isNotNull();
     }
 
+    /** Leaves two turns inside, after a third one has fetched for 640 ms and then written for the given time. */
+    private void learnBesideABusyApplication(int writeMillis) {
+        pool.active = 8;
+        pool.install();
+        Turn first = enter(imports).takeConnection().returnConnection();
+        enter(imports).takeConnection().returnConnection();
+        pool.now += 640;
+        first.takeConnection();
+        pool.now += writeMillis;
+        end(first);
+        enter(imports).takeConnection().returnConnection();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 20", "100, 200"})
+    void furtherTurnsFollowAtThePaceThatTheLastOneAllows(int writeMillis, int spacingMillis) {
+        learnBesideABusyApplication(writeMillis);
+
+        pool.now += spacingMillis - 1;
+        assertThat(pool.tryEnter(imports)).isNull();
+        pool.now++;
+        assertThat(pool.tryEnter(imports)).isNotNull();
+    }
+
+    @Test
+    void furtherTurnsWaitWhileOthersUseMoreThanAtTheLastEntry() {
+        learnBesideABusyApplication(0);
+        pool.now += 20;
+
+        pool.active++;
+        assertThat(pool.tryEnter(imports)).isNull();
+        pool.active--;
+        assertThat(pool.tryEnter(imports)).isNotNull();
+    }
+
+    @Test
+    void gateForgetsThePaceWhenNoTurnHasEndedForLong() {
+        learnBesideABusyApplication(0);
+
+        pool.now += 2 * 640;
+
+        assertThat(pool.tryEnter(imports)).isNull();
+    }
+
+    @Test
+    void kindWithoutATurnInsideEntersAFullPoolAndThenRestsAsLongAsItHasUsedIt() {
+        learnBesideABusyApplication(0);
+        pool.active = 10;
+        PoolGate.Lane mails = lane();
+
+        Turn turn = enter(mails).takeConnection();
+        pool.now += 100;
+        end(turn);
+
+        pool.now += 99;
+        assertThat(pool.tryEnter(mails)).isNull();
+        pool.now++;
+        assertThat(pool.tryEnter(mails)).isNotNull();
+    }
+
     @Test
     void longTurnsWithoutAConnectionDoNotKeepACallFromAFullPool() {
         pool.install();

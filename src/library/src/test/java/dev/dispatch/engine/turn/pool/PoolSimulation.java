@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ final class PoolSimulation {
      * @param intervalMillis the mean time between two bursts; 0 for an endless backlog
      * @param burst how many turns are due together
      * @param slowEvery only one in so many turns holds its connection for {@code holdMillis}; the others are brief
-     * @param second the connection that a turn takes after its rest; null if it ends then
+     * @param second the queries that a turn makes after its rest; null if it ends then
      */
     record Load(
             int holdMillis,
@@ -38,6 +38,11 @@ final class PoolSimulation {
             return new Load(holdMillis, restMillis, 0, 1, 1, null);
         }
 
+        /** One turn, and no other in the time of a simulation. */
+        static Load once(int holdMillis) {
+            return every(1_000_000_000, 1, holdMillis);
+        }
+
         static Load every(int intervalMillis, int burst, int holdMillis) {
             return new Load(holdMillis, 0, intervalMillis, burst, 1, null);
         }
@@ -47,8 +52,14 @@ final class PoolSimulation {
         }
     }
 
-    /** A connection that does not pass the gate. On another thread, it looks like one of the application. */
-    record Second(int holdMillis, boolean isOnAnotherThread) {}
+    /**
+     * Queries that do not pass the gate.
+     *
+     * @param threads how many other threads query at once, and look like the application; 0 for the turn's own thread
+     * @param queries how many queries each thread makes
+     * @param inEvery only one in so many turns makes them
+     */
+    record Second(int holdMillis, int threads, int queries, int inEvery) {}
 
     private record Event(long at, Runnable action) {}
 
@@ -64,6 +75,7 @@ final class PoolSimulation {
         private long heldMillis;
         private int connected;
         private long waitedMillis;
+        private int ended;
 
         private Turns(Load load, boolean areCalls) {
             this.lane = pool.newLane(areCalls);
@@ -73,6 +85,10 @@ final class PoolSimulation {
         /** How many connections these turns have held on average. */
         double connections() {
             return (double) heldMillis / (pool.now - measuredSince);
+        }
+
+        double endedPerSecond() {
+            return 1_000.0 * ended / (pool.now - measuredSince);
         }
 
         /** The mean time from when a turn is due until it has its connection. */
@@ -110,7 +126,7 @@ final class PoolSimulation {
                 turn.returnConnection();
                 holding--;
                 Second second = load.second();
-                if (second == null) {
+                if (second == null || (second.inEvery() > 1 && random.nextInt(second.inEvery()) > 0)) {
                     after(load.restMillis(), () -> end(turn));
                 } else if (load.restMillis() == 0) {
                     connectAgain(turn, second);
@@ -121,21 +137,37 @@ final class PoolSimulation {
         }
 
         private void connectAgain(CountingPool.Turn turn, Second second) {
-            Runnable take = second.isOnAnotherThread() ? () -> pool.active++ : turn::takeConnection;
-            Runnable giveBack = second.isOnAnotherThread() ? () -> pool.active-- : turn::returnConnection;
+            AtomicInteger open = new AtomicInteger(Math.max(1, second.threads()));
+            for (int thread = open.get(); thread > 0; thread--) {
+                query(turn, second, second.queries(), () -> {
+                    if (open.decrementAndGet() == 0) {
+                        end(turn);
+                    }
+                });
+            }
+        }
+
+        private void query(CountingPool.Turn turn, Second second, int left, Runnable afterwards) {
+            Runnable take = second.threads() > 0 ? () -> pool.active++ : turn::takeConnection;
+            Runnable giveBack = second.threads() > 0 ? () -> pool.active-- : turn::returnConnection;
             enqueue(() -> {
                 take.run();
                 holding++;
                 after(second.holdMillis(), () -> {
                     giveBack.run();
                     holding--;
-                    end(turn);
+                    if (left > 1) {
+                        query(turn, second, left - 1, afterwards);
+                    } else {
+                        afterwards.run();
+                    }
                 });
             });
         }
 
         private void end(CountingPool.Turn turn) {
             inside--;
+            ended++;
             turn.end();
         }
     }
@@ -144,10 +176,12 @@ final class PoolSimulation {
     private final Queue<Event> events = new PriorityQueue<>(Comparator.comparingLong(Event::at));
     private final Queue<Runnable> queued = new ArrayDeque<>();
     private final List<Turns> started = new ArrayList<>();
-    private final LongSummaryStatistics requestWaits = new LongSummaryStatistics();
     private final CountingPool pool;
     private long measuredSince;
     private int mostHeld;
+    private int requests;
+    private int waitingRequests;
+    private long requestWaitMillis;
 
     PoolSimulation(int size) {
         pool = new CountingPool(size);
@@ -162,9 +196,10 @@ final class PoolSimulation {
 
     /** Starts about a hundred requests a second, which belong to the application, and do not pass the gate. */
     void startRequests(int holdMillis) {
-        long since = pool.now;
+        requests++;
+        waitingRequests++;
         enqueue(() -> {
-            requestWaits.accept(pool.now - since);
+            waitingRequests--;
             pool.active++;
             after(holdMillis, () -> pool.active--);
         });
@@ -183,7 +218,7 @@ final class PoolSimulation {
 
     /** The mean time for which requests have waited for a connection, from the start. */
     double meanRequestWaitMillis() {
-        return requestWaits.getAverage();
+        return (double) requestWaitMillis / Math.max(1, requests);
     }
 
     /** The most connections that turns have held at once. */
@@ -196,6 +231,7 @@ final class PoolSimulation {
         measuredSince = pool.now;
         for (Turns turns : started) {
             turns.connected = 0;
+            turns.ended = 0;
             turns.heldMillis = 0;
             turns.waitedMillis = 0;
         }
@@ -214,6 +250,7 @@ final class PoolSimulation {
                 held += turns.holding;
             }
             mostHeld = Math.max(mostHeld, held);
+            requestWaitMillis += waitingRequests;
         }
     }
 

@@ -10,11 +10,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
- * Measures how a backlog of imports shares a pool with other work, in virtual time. It sweeps that work, the size of
- * the pool, and the time for which an import holds its connection.
+ * Measures how turns and the application share a pool, in virtual time. It sweeps the work, the size of the pool, the
+ * part of it that the application keeps, and the time of a slow query, such as an import.
  */
 public final class PoolSweep {
     private static final List<Integer> SIZES = List.of(2, 3, 4, 5, 9, 10, 20);
@@ -36,23 +36,34 @@ public final class PoolSweep {
         CHECKS,
         /** A backlog of turns that make one query, and then await a query as slow as an import on another thread. */
         REPORTS,
+        /** Reports that fetch for 500 ms before their second query. */
+        LATE_REPORTS,
+        /** Reports that await eight queries at once. */
+        PARALLEL_REPORTS,
+        /** One endless turn that makes slow queries on eight threads. */
+        DUMP,
+        /** A backlog of turns that make a slow query, and then fetch for 500 ms. */
+        FETCHES,
         /** A backlog of turns that read, fetch for 500 ms, and then write for as long as an import. */
-        SYNCS
+        SYNCS,
+        /** Syncs of which nine in ten write nothing. */
+        UNEVEN_SYNCS
     }
 
-    private static final Set<Kind> SLOW_BACKLOGS =
-            Set.of(Kind.IMPORTS, Kind.UNEVEN_IMPORTS, Kind.EXPORTS, Kind.REPORTS, Kind.SYNCS);
+    /** These begin when the other kinds have filled the pool. */
+    private static final Set<Kind> LATECOMERS = Set.of(Kind.MAILS, Kind.CALLS, Kind.CHECKS, Kind.FETCHES);
 
     /** How the application uses the pool. */
     enum Requests {
         NONE,
         /** A hundred queries of a millisecond each second. */
         QUICK,
-        /** A hundred queries a second, which need 40 % of the pool. */
-        SLOW,
-        /** Like {@link #QUICK}, while the application holds the whole share of the turns. */
-        BUSY
+        /** A hundred queries a second, which need 40 % of the connections that the application does not keep. */
+        SLOW
     }
+
+    /** The application keeps {@code kept} connections of this pool for ever. */
+    record Pool(int size, int kept) {}
 
     /** The work of a cell. */
     record Mix(List<Kind> kinds, int mailMillis, Requests requests) {
@@ -80,20 +91,29 @@ public final class PoolSweep {
             new Mix(0, Kind.UNEVEN_IMPORTS, Kind.EXPORTS, Kind.CALLS, Kind.CHECKS),
             new Mix(Requests.SLOW, Kind.IMPORTS, Kind.MAILS, Kind.CALLS));
 
-    static final List<Mix> WITH_A_SECOND_CONNECTION = List.of(
+    /** The gate cannot see whether these turns will ask again, or whose the queries on other threads are. */
+    static final List<Mix> WITH_A_PAUSE_OR_OTHER_THREADS = List.of(
+            new Mix(Requests.NONE, Kind.FETCHES),
+            new Mix(Requests.QUICK, Kind.FETCHES),
+            new Mix(Requests.SLOW, Kind.FETCHES),
+            new Mix(Requests.QUICK, Kind.MAILS, Kind.CALLS),
+            new Mix(Requests.QUICK, Kind.CRAWLS, Kind.CALLS),
+            new Mix(Requests.QUICK, Kind.SYNCS),
+            new Mix(Requests.SLOW, Kind.SYNCS),
+            new Mix(Requests.QUICK, Kind.SYNCS, Kind.MAILS),
+            new Mix(Requests.QUICK, Kind.UNEVEN_SYNCS),
             new Mix(Requests.QUICK, Kind.REPORTS),
+            new Mix(Requests.SLOW, Kind.REPORTS),
             new Mix(Requests.QUICK, Kind.REPORTS, Kind.CALLS),
-            new Mix(Requests.BUSY, Kind.REPORTS),
-            new Mix(Requests.BUSY, Kind.SYNCS));
-
-    /** The price of the rule: the gate cannot tell these turns from those that take a second connection. */
-    private static final List<Mix> BESIDE_A_BUSY_APPLICATION =
-            List.of(new Mix(Requests.BUSY, Kind.MAILS, Kind.CALLS), new Mix(Requests.BUSY, Kind.CRAWLS, Kind.CALLS));
+            new Mix(Requests.QUICK, Kind.LATE_REPORTS),
+            new Mix(Requests.QUICK, Kind.PARALLEL_REPORTS),
+            new Mix(Requests.NONE, Kind.DUMP, Kind.MAILS));
 
     /**
      * The result of one simulation.
      *
      * @param connections how many each backlog has held on average
+     * @param turnsPerSecond how many turns of each backlog have ended
      * @param waitMillis the mean wait of each other kind
      * @param mostHeld the most connections that turns have held at once
      * @param requestWaitMillis the mean wait of the application's own queries
@@ -101,8 +121,10 @@ public final class PoolSweep {
     record Cell(
             Mix mix,
             int size,
+            int kept,
             int holdMillis,
             Map<Kind, Double> connections,
+            Map<Kind, Double> turnsPerSecond,
             Map<Kind, Double> waitMillis,
             int mostHeld,
             double requestWaitMillis) {}
@@ -110,23 +132,43 @@ public final class PoolSweep {
     private PoolSweep() {}
 
     public static void main(String[] arguments) {
-        System.out.println(
-                "| pool | import, ms | mail, ms | requests | connections | mean wait, ms | wait of requests, ms |");
-        System.out.println("|---|---|---|---|---|---|---|");
-        List<Mix> mixes = Stream.of(WITH_ONE_CONNECTION, WITH_A_SECOND_CONNECTION, BESIDE_A_BUSY_APPLICATION)
-                .flatMap(List::stream)
-                .toList();
-        for (Cell cell : measure(mixes, SIZES, HOLD_MILLIS)) {
-            System.out.printf(
-                    "| %d | %d | %d | %s | %s | %s | %.0f |%n",
+        List<Cell> cells = measure(WITH_ONE_CONNECTION, freePools(SIZES), HOLD_MILLIS);
+        cells.addAll(measure(WITH_A_PAUSE_OR_OTHER_THREADS, partlyKeptPools(SIZES), List.of(2, 10, 100, 900, 5_000)));
+        System.out.print(toTable(cells));
+    }
+
+    static String toTable(List<Cell> cells) {
+        StringBuilder table = new StringBuilder("""
+                | pool | kept | slow query, ms | mail, ms | requests | connections | turns a second | mean wait, ms \
+                | wait of requests, ms |
+                |---|---|---|---|---|---|---|---|---|
+                """);
+        for (Cell cell : cells) {
+            table.append(String.format(
+                    Locale.ROOT,
+                    "| %d | %d | %d | %d | %s | %s | %s | %s | %.0f |\n",
                     cell.size(),
+                    cell.kept(),
                     cell.holdMillis(),
                     cell.mix().mailMillis(),
                     cell.mix().requests(),
                     format(cell.connections()),
+                    format(cell.turnsPerSecond()),
                     format(cell.waitMillis()),
-                    cell.requestWaitMillis());
+                    cell.requestWaitMillis()));
         }
+        return table.toString();
+    }
+
+    static List<Pool> freePools(List<Integer> sizes) {
+        return sizes.stream().map(size -> new Pool(size, 0)).toList();
+    }
+
+    /** The application keeps any part of each pool but the whole. */
+    static List<Pool> partlyKeptPools(List<Integer> sizes) {
+        return sizes.stream()
+                .flatMap(size -> IntStream.range(0, size).mapToObj(kept -> new Pool(size, kept)))
+                .toList();
     }
 
     private static String format(Map<Kind, Double> figures) {
@@ -135,28 +177,30 @@ public final class PoolSweep {
                 .collect(Collectors.joining(", "));
     }
 
-    static List<Cell> measure(List<Mix> mixes, List<Integer> sizes, List<Integer> holdMillis) {
+    static List<Cell> measure(List<Mix> mixes, List<Pool> pools, List<Integer> holdMillis) {
         List<Cell> cells = new ArrayList<>();
         for (Mix mix : mixes) {
-            sizes.forEach(size -> holdMillis.forEach(millis -> cells.add(measure(mix, size, millis))));
+            for (Pool pool : pools) {
+                holdMillis.forEach(millis -> cells.add(measure(mix, pool.size(), pool.kept(), millis)));
+            }
         }
         return cells;
     }
 
-    private static Cell measure(Mix mix, int size, int holdMillis) {
+    static Cell measure(Mix mix, int size, int kept, int holdMillis) {
         PoolSimulation pool = new PoolSimulation(size);
         Map<Kind, Turns> started = new EnumMap<>(Kind.class);
+        pool.hold(kept);
         if (mix.requests() != Requests.NONE) {
-            pool.hold(mix.requests() == Requests.BUSY ? share(size) : 0);
-            pool.startRequests(mix.requests() == Requests.SLOW ? 4 * size : 1);
+            pool.startRequests(mix.requests() == Requests.SLOW ? 4 * (size - kept) : 1);
         }
         if (mix.kinds().contains(Kind.CRAWLS)) {
             started.put(Kind.CRAWLS, pool.start(load(Kind.CRAWLS, mix, holdMillis), false));
         }
         pool.run(5_000);
         for (Kind kind : mix.kinds()) {
-            if (SLOW_BACKLOGS.contains(kind)) {
-                started.put(kind, pool.start(load(kind, mix, holdMillis), false));
+            if (!LATECOMERS.contains(kind)) {
+                started.computeIfAbsent(kind, early -> pool.start(load(early, mix, holdMillis), false));
             }
         }
         pool.run(Math.max(4_000, holdMillis));
@@ -166,15 +210,26 @@ public final class PoolSweep {
         pool.run(Math.max(10_000, 2 * holdMillis));
 
         Map<Kind, Double> connections = new EnumMap<>(Kind.class);
+        Map<Kind, Double> turnsPerSecond = new EnumMap<>(Kind.class);
         Map<Kind, Double> waitMillis = new EnumMap<>(Kind.class);
         started.forEach((kind, turns) -> {
             if (turns.load.intervalMillis() == 0) {
                 connections.put(kind, turns.connections());
+                turnsPerSecond.put(kind, turns.endedPerSecond());
             } else {
                 waitMillis.put(kind, turns.meanWaitMillis());
             }
         });
-        return new Cell(mix, size, holdMillis, connections, waitMillis, pool.mostHeld(), pool.meanRequestWaitMillis());
+        return new Cell(
+                mix,
+                size,
+                kept,
+                holdMillis,
+                connections,
+                turnsPerSecond,
+                waitMillis,
+                pool.mostHeld(),
+                pool.meanRequestWaitMillis());
     }
 
     /** How many connections of a pool are not the application's. */
@@ -190,8 +245,13 @@ public final class PoolSweep {
             case CRAWLS -> new Load(2, 10_000, 50, 1, 1, null);
             case CALLS -> Load.every(250, 1, 2);
             case CHECKS -> Load.every(2_000, 10, 2);
-            case REPORTS -> Load.backlog(2, 0).then(new Second(holdMillis, true));
-            case SYNCS -> Load.backlog(2, 500).then(new Second(holdMillis, false));
+            case REPORTS -> Load.backlog(2, 0).then(new Second(holdMillis, 1, 1, 1));
+            case LATE_REPORTS -> Load.backlog(2, 500).then(new Second(holdMillis, 1, 1, 1));
+            case PARALLEL_REPORTS -> Load.backlog(2, 0).then(new Second(holdMillis, 8, 1, 1));
+            case DUMP -> Load.once(2).then(new Second(holdMillis, 8, Integer.MAX_VALUE, 1));
+            case FETCHES -> Load.backlog(holdMillis, 500);
+            case SYNCS -> Load.backlog(2, 500).then(new Second(holdMillis, 0, 1, 1));
+            case UNEVEN_SYNCS -> Load.backlog(2, 500).then(new Second(holdMillis, 0, 1, 10));
         };
     }
 }
