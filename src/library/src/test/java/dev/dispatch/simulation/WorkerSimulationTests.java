@@ -29,6 +29,13 @@ class WorkerSimulationTests {
         assertHold(26, 100);
     }
 
+    /** A split merges while the retry of a message has the time of a clock that is hours ahead. */
+    @Test
+    @Slow
+    void mailboxDrainsAfterSplitsAndWrongClocks() {
+        assertHold(5229781175177132651L, 5229781175177132651L);
+    }
+
     private static void assertHold(long firstSeed, long lastSeed) {
         for (long seed = firstSeed; seed <= lastSeed; seed++) {
             assertThat(new WorkerSimulation(seed, PlantedBug.NONE, null).run())

@@ -28,7 +28,10 @@ public enum ProtocolFeature {
     PIPELINES,
 
     /** A message from the outbox goes before a turn whose deadline has passed since the message was sent. */
-    MESSAGES_BEFORE_DEADLINES;
+    MESSAGES_BEFORE_DEADLINES,
+
+    /** After a merge, retries and holds do not wait for the clock of a side that was ahead. */
+    REWIND_AFTER_MERGE;
 
     /** The value of {@link MemberConfig#FEATURES} in this version. */
     static String attribute() {

@@ -62,6 +62,9 @@ final class ExchangeHandler {
 
     private Answer executeAtHome(Exchange exchange, Request request, @Nullable Watcher watcher) {
         clock.set(exchange.now(), exchange.clusterTime());
+        if (attempts.isMerged() && request.rewindsAfterMerge()) {
+            clock.rewindAfterMerge(exchange.now());
+        }
         roster.expire(exchange.now());
         UUID member = exchange.here().centerId();
         boolean wasWatched = roster.isServedBy(member);

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  *
  * <p>Command ids expire by the time of the cluster, which does not step. Holds, messages and replies have times of the owner's wall clock,
  * because they compete with turns. That clock can step, and the next owner can have another. Then all these times move with it, so that
- * each delay keeps its length.
+ * each delay keeps its length. A merge is the exception; see {@link #rewindAfterMerge}.
  */
 final class RosterClock {
     private static final long UNKNOWN = Long.MIN_VALUE;
@@ -22,6 +22,9 @@ final class RosterClock {
 
     /** How far the wall clock is ahead of the cluster. It is unknown after a load or a merge. */
     private long offset = UNKNOWN;
+
+    /** No delay has begun later than this time, which moves with the others. It is 0 if unknown. */
+    private long latestTime;
 
     RosterClock(ProcessedCommands commands, EntryColumns workers, WorkerLifecycle lifecycle, RosterMail mail) {
         this.commands = commands;
@@ -35,12 +38,29 @@ final class RosterClock {
         long step = offset == UNKNOWN ? 0 : wallTime - clusterTime - offset;
         if (offset == UNKNOWN || Math.abs(step) > Exchange.MIN_CLOCK_STEP_MILLIS) {
             offset = wallTime - clusterTime;
-            mail.shiftTimes(step, wallTime);
-            for (int slot = 0; slot < workers.size(); slot++) {
-                WorkerEntry entry = workers.entryIfUnpacked(slot);
-                if (entry != null) {
-                    lifecycle.hold(slot, entry, entry.holds().shifted(step));
-                }
+            shift(step, wallTime);
+        }
+        latestTime = Math.max(latestTime, wallTime);
+    }
+
+    /**
+     * Keeps the delays of a merged roster from waiting for the clock of a side that was ahead. The offsets of the sides
+     * cannot tell how far, because each side may have had its own cluster time. So the latest time of any side counts
+     * as now. The delays of a side whose clock was behind then end early. Must follow {@link #set}.
+     */
+    void rewindAfterMerge(long wallTime) {
+        if (latestTime - wallTime > Exchange.MIN_CLOCK_STEP_MILLIS) {
+            shift(wallTime - latestTime, wallTime);
+        }
+    }
+
+    private void shift(long millis, long wallTime) {
+        latestTime += latestTime == 0 ? 0 : millis;
+        mail.shiftTimes(millis, wallTime);
+        for (int slot = 0; slot < workers.size(); slot++) {
+            WorkerEntry entry = workers.entryIfUnpacked(slot);
+            if (entry != null) {
+                lifecycle.hold(slot, entry, entry.holds().shifted(millis));
             }
         }
     }
@@ -60,7 +80,16 @@ final class RosterClock {
         return offset;
     }
 
+    long latestTime() {
+        return latestTime;
+    }
+
+    void merge(RosterClock side) {
+        latestTime = Math.max(latestTime, side.latestTime);
+    }
+
     void restore(WorkerRosterSnapshot snapshot) {
+        latestTime = snapshot.latestTime();
         offset = snapshot.clockOffset();
     }
 }

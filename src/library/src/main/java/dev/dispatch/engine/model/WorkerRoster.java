@@ -303,6 +303,7 @@ public final class WorkerRoster extends Roster {
                 changes.snapshot(),
                 versions.isInMinority(),
                 clock.offset(),
+                clock.latestTime(),
                 changes.recordsUntil,
                 traces.names(),
                 traces.contexts(),
@@ -349,6 +350,7 @@ public final class WorkerRoster extends Roster {
         merged.statistics.merge(statistics, other.statistics);
         MailMerge merge = new MailMerge(merged);
         for (WorkerRoster side : List.of(this, other)) {
+            merged.clock.merge(side.clock);
             merged.attempts.merge(side.attempts);
             merged.exchanges.merge(side.exchanges);
             merge.add(side, side.mail.snapshot());

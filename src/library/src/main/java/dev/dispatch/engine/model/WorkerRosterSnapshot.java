@@ -24,6 +24,7 @@ public record WorkerRosterSnapshot(
         SaveLog.@Nullable Snapshot saves,
         boolean isInMinority,
         long clockOffset,
+        long latestTime,
         long recordsUntil,
         String[] tracedNames,
         String[] traces,

@@ -258,6 +258,7 @@ public final class TurnLoop<S> {
             case ONLY_CALLED -> !phase.takesScheduledTurns() && !phase.isEnding();
             case RECORDS_ATTEMPTS -> kind.isRecurring();
             case SKIPS_BACKLOG -> skipsBacklog;
+            case REWINDS_AFTER_MERGE -> client.instances().allKnow(ProtocolFeature.REWIND_AFTER_MERGE);
         });
         send(link, request, now);
         return limit;

@@ -10,7 +10,6 @@ import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.Exchange;
-import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.LoadCause;
 import dev.dispatch.engine.model.value.Mark;
@@ -41,11 +40,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What must hold for messages when saves are late or rejected, processes crash, and the sides of a split merge. */
 class MailboxTests {
 
+    private static final long HOURS = 7_200_000;
     private static final Deadline NEVER = Deadline.planned(Roster.NEVER, 1);
     private static final NewWorker ADA = new NewWorker("Ada", new byte[0], NEVER);
 
@@ -53,6 +54,7 @@ class MailboxTests {
     private UUID process = UUID.randomUUID();
     private long now = 1_000;
     private long nextToken = 1;
+    private boolean hasOlderMember;
 
     private void useStore() {
         roster = WorkerRoster.stored(Mark.NONE, 7);
@@ -89,8 +91,11 @@ class MailboxTests {
     }
 
     private List<WorkerSnapshot> exchange(int limit, TurnResult... results) {
-        Exchange.Request request =
-                Exchange.Request.of(Set.of(process), limit, Option.TAKES_SUSPECT, Option.AWAITS_CALLS);
+        Exchange.Request request = Exchange.Request.of(Set.of(process), limit, option -> switch (option) {
+            case TAKES_SUSPECT, AWAITS_CALLS -> true;
+            case REWINDS_AFTER_MERGE -> !hasOlderMember;
+            default -> false;
+        });
         Placement here = new Placement(process, "", Instant.ofEpochMilli(now));
         nextToken += 2;
         return roster.exchange(new Exchange(
@@ -420,6 +425,76 @@ class MailboxTests {
                         10,
                         ahead);
         roster.calls().update(UUID.randomUUID(), "Ada", ahead, -1, new byte[0], false, NEVER, ahead);
+
+        assertThat(exchange(1)).isEmpty();
+        now += 1_000;
+        assertThat(exchange(1)).hasSize(1);
+    }
+
+    /** Lets a message fail on a side of a split, and merges that side. Its retry is due in a minute by its clock. */
+    private void mergeRetryOfSideThatIsAhead(long millis) {
+        now += HOURS;
+        WorkerRoster other = copy();
+        other.setTime(now, now);
+        now += millis;
+        send("a");
+        WorkerEntry.Attempt attempt = begin().runningAttempt();
+        Deadline retry = Deadline.planned(now + 60_000, 1);
+        exchange(
+                0,
+                new TurnResult(
+                        "Ada",
+                        attempt.token(),
+                        attempt.turnKey(),
+                        null,
+                        retry,
+                        "No",
+                        Outcome.FAILED,
+                        0,
+                        null,
+                        0,
+                        null));
+        now -= millis;
+        roster = Roster.merge(other, copy());
+    }
+
+    /** A side that seems behind may just have been idle, so its retry keeps its time. */
+    @ParameterizedTest
+    @CsvSource({"-30000, 30000", "0, 60000", "1000, 61000", "1001, 60000", "30000, 60000", "7200000, 60000"})
+    void retryDoesNotWaitForTheClockOfAMergedSide(long ahead, long delay) {
+        mergeRetryOfSideThatIsAhead(ahead);
+        roster.setTime(now, now); // a call comes before the first exchange
+        roster = copy();
+
+        assertThat(exchange(1)).isEmpty();
+        now += delay - 1;
+        assertThat(exchange(1)).isEmpty();
+        now += 1;
+        assertThat(exchange(1)).hasSize(1);
+    }
+
+    @Test
+    void mergedRetryKeepsItsTimeWhileAnOlderBackupWouldKeepIt() {
+        hasOlderMember = true;
+        mergeRetryOfSideThatIsAhead(HOURS);
+
+        exchange(0);
+
+        assertThat(roster.nextDueAt()).isEqualTo(now + HOURS + 60_000);
+    }
+
+    /** The clock of the side steps after the hold has begun. */
+    @ParameterizedTest
+    @ValueSource(longs = {-HOURS, 0, HOURS})
+    void holdDoesNotWaitForTheClockOfAMergedSide(long step) {
+        now += 2 * HOURS;
+        roster.setTime(now, 0);
+        send("a");
+        roster.calls().update(UUID.randomUUID(), "Ada", now, -1, new byte[0], false, NEVER, now);
+        roster.setTime(now + step, 0);
+        now -= 2 * HOURS;
+
+        roster = Roster.merge(new WorkerRoster(), roster);
 
         assertThat(exchange(1)).isEmpty();
         now += 1_000;

@@ -93,7 +93,8 @@ public record Exchange(
             boolean awaitsCalls,
             boolean onlyCalled,
             boolean recordsAttempts,
-            boolean skipsBacklog) {
+            boolean skipsBacklog,
+            boolean rewindsAfterMerge) {
 
         /** What a request can say about its home, and about the turns that the home takes. */
         public enum Option {
@@ -116,7 +117,12 @@ public record Exchange(
              * The home takes only attempts of the workers for which a caller waits. Each such worker keeps its own
              * order of turn and messages. Needs {@code ProtocolFeature.CALLS_SKIP_BACKLOG}.
              */
-            SKIPS_BACKLOG
+            SKIPS_BACKLOG,
+            /**
+             * A merged roster moves its delays back to the clock of the home. Needs
+             * {@code ProtocolFeature.REWIND_AFTER_MERGE}.
+             */
+            REWINDS_AFTER_MERGE
         }
 
         public static Request of(Set<UUID> processes, int limit, Option... options) {
@@ -133,7 +139,8 @@ public record Exchange(
                     applies.test(Option.AWAITS_CALLS),
                     applies.test(Option.ONLY_CALLED),
                     applies.test(Option.RECORDS_ATTEMPTS),
-                    applies.test(Option.SKIPS_BACKLOG));
+                    applies.test(Option.SKIPS_BACKLOG),
+                    applies.test(Option.REWINDS_AFTER_MERGE));
         }
     }
 
