@@ -209,15 +209,23 @@ class EmbeddedDatabaseTests {
         }
     }
 
-    /** A plain call would wait for the store, and the store for the lock. */
+    /** A plain call would wait for the store, and the store for the only connection. */
     @ParameterizedTest
-    @CsvSource({"IMMEDIATE, true", "EXCLUSIVE, true", "DEFERRED, false"})
-    void listenerOfSqliteUsesTheEmptyOutboxOnlyIfItHoldsTheLock(String mode, boolean holdsLock) {
-        DataSource pool = stores.pool(TestDatabase.SQLITE.create(folder) + "?transaction_mode=" + mode);
+    @CsvSource({
+        "IMMEDIATE, 1, true",
+        "EXCLUSIVE, 1, true",
+        "DEFERRED, 1, false",
+        "IMMEDIATE, 2, false",
+        "EXCLUSIVE, 2, false"
+    })
+    void listenerOfSqliteUsesTheEmptyOutboxOnlyIfItLocksAStoreThatBorrows(
+            String mode, int poolSize, boolean writesRow) {
+        HikariDataSource pool = stores.pool(TestDatabase.SQLITE.create(folder) + "?transaction_mode=" + mode);
+        pool.setMaximumPoolSize(poolSize);
 
         assertThat(listenerWritesRow(
                         pool, new OutboxInserter(stores.opened(pool).database(), pool)))
-                .isEqualTo(holdsLock);
+                .isEqualTo(writesRow);
     }
 
     @Test
