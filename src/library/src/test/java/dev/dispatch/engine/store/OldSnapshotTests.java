@@ -14,6 +14,7 @@ import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.testing.LoggedWarnings;
+import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -59,9 +61,7 @@ class OldSnapshotTests {
         table.open();
         sql.execute("ALTER TABLE dispatch_outbox SET (autovacuum_enabled = false)");
         new JdbcTemplate(report).execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
-        enlist(SITES, "CASE WHEN n % 2 = 0 THEN 'Ada' ELSE 'Bob' END", DEAD_ROWS);
-        sql.execute("DELETE FROM dispatch_outbox");
-        flushStatistics();
+        addAndDeleteRows(DEAD_ROWS);
     }
 
     @AfterEach
@@ -69,13 +69,10 @@ class OldSnapshotTests {
         List.of(store, report, application).forEach(SingleConnectionDataSource::destroy);
     }
 
-    /** The manual grants no privilege on the sequence of the ids. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void threadThatSavesVisitsFewDeadRows(boolean mayReadSequence) {
-        if (!mayReadSequence) {
-            sql.execute("GRANT ALL ON ALL TABLES IN SCHEMA public TO pg_monitor; SET ROLE pg_monitor");
-        }
+        limitPrivileges(mayReadSequence);
         RelayedRoster site = slowSite(100);
         site.send(SITES, "Ada", 1);
         site.send(SITES, "Bob", 200);
@@ -236,8 +233,7 @@ class OldSnapshotTests {
     void openImportCausesNoWarning(CapturedOutput output) {
         sql.execute("TRUNCATE dispatch_outbox");
         flushStatistics();
-        new JdbcTemplate(application).execute("BEGIN");
-        enlist(new JdbcTemplate(application), SITES, "'Site ' || n", DEAD_ROWS);
+        beginImport(DEAD_ROWS);
 
         run(slowSite(10), 5_000);
 
@@ -255,6 +251,119 @@ class OldSnapshotTests {
         run(site, 2_000);
 
         assertThat(output.getAll()).doesNotContain(WARNING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"256000, true", "60000, false"})
+    void openImportAfterRowsThatNothingKeepsCausesNoWarning(int rows, boolean mayReadSequence, CapturedOutput output) {
+        assertThat(warnsOfImport(rows, mayReadSequence, output)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "49000, true", "51000, true", "60000, true", "70000, true", "1, false", "256000, false"})
+    @Nightly
+    void openImportOfAnySizeCausesNoWarning(int rows, boolean mayReadSequence, CapturedOutput output) {
+        assertThat(warnsOfImport(rows, mayReadSequence, output)).isFalse();
+    }
+
+    private boolean warnsOfImport(int rows, boolean mayReadSequence, CapturedOutput output) {
+        endReport();
+        beginImport(rows);
+        limitPrivileges(mayReadSequence);
+        RelayedRoster site = slowSite(10);
+        run(site, 5_000);
+        new JdbcTemplate(application).execute("ROLLBACK");
+        run(site, 5_000);
+        return output.getAll().contains(WARNING);
+    }
+
+    /** The writer has locked the outbox like an import. But it began before the deletion, so it keeps the rows. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 70_000})
+    void writerThatKeepsDeadRowsCausesAWarning(int rows, CapturedOutput output) {
+        beginImport(rows);
+        endReport();
+        addAndDeleteRows(DEAD_ROWS);
+
+        run(slowSite(10), 5_000);
+
+        assertThat(output.getAll()).containsOnlyOnce(WARNING);
+    }
+
+    @Test
+    void writerCausesAWarningWithoutTheSequenceWhenMoreRowsAreDeleted(CapturedOutput output) {
+        beginImport(1);
+        limitPrivileges(false);
+        RelayedRoster site = slowSite(10);
+        run(site, 3_000);
+
+        addAndDeleteRows(DEAD_ROWS);
+        run(site, 5_000);
+
+        assertThat(output.getAll()).containsOnlyOnce(WARNING);
+    }
+
+    @Test
+    void reportCausesAWarningWithoutTheSequence(CapturedOutput output) {
+        limitPrivileges(false);
+
+        run(slowSite(10), 5_000);
+
+        assertThat(output.getAll()).containsOnlyOnce(WARNING);
+    }
+
+    /** All reads are slow, as those of a distant database are. No vacuum removes the deleted rows. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void idleRelayDoesNotScanABacklogAgainAndAgain(boolean hasDeletedRows) {
+        endReport();
+        if (!hasDeletedRows) {
+            sql.execute("TRUNCATE dispatch_outbox");
+        }
+        enlist(new RosterId("sites", 6), "'Paused ' || n % 4", 256_000);
+        flushStatistics();
+        RelayedRoster site = slowSite(10);
+        run(site, 5_000);
+
+        long before = entriesVisited();
+        run(site, 30_000);
+
+        assertThat(entriesVisited() - before).isLessThan(10_000);
+    }
+
+    /** The rows of an earlier scan count too, if they were kept but too few. */
+    @ParameterizedTest
+    @CsvSource({"0, 49000, false", "0, 51000, true", "30000, 19000, false", "30000, 21000, true"})
+    @Nightly
+    void laterReportCausesAWarningIfItKeepsManyRows(int before, int after, boolean warns, CapturedOutput output) {
+        endReport();
+        new JdbcTemplate(report).execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+        addAndDeleteRows(before);
+        RelayedRoster site = slowSite(10);
+        run(site, 5_000);
+
+        addAndDeleteRows(after);
+        run(site, 20_000);
+
+        assertThat(output.getAll().contains(WARNING)).isEqualTo(warns);
+    }
+
+    private void beginImport(int rows) {
+        new JdbcTemplate(application).execute("BEGIN");
+        enlist(new JdbcTemplate(application), SITES, "'Site ' || n", rows);
+    }
+
+    /** The manual grants no privilege on the sequence of the ids. */
+    private void limitPrivileges(boolean mayReadSequence) {
+        if (!mayReadSequence) {
+            sql.execute("GRANT ALL ON ALL TABLES IN SCHEMA public TO pg_monitor; SET ROLE pg_monitor");
+        }
+    }
+
+    private void addAndDeleteRows(int rows) {
+        enlist(SITES, "CASE WHEN n % 2 = 0 THEN 'Ada' ELSE 'Bob' END", rows);
+        sql.execute("DELETE FROM dispatch_outbox");
+        flushStatistics();
     }
 
     /** A session notices the end only after a later transaction, such as a heartbeat. */

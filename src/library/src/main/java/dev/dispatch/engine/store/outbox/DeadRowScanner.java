@@ -19,8 +19,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * Keeps the dead rows of the outbox from delaying the saves. PostgreSQL keeps a deleted row as long as an old transaction
  * may see it, and each query along an index visits such rows again.
  *
- * <p>After a slow read of the relay, another thread scans the outbox and counts its dead rows. While there are many, the
- * scans go on, and tell the relay where the {@link LiveRows} are. Only the save loop calls this class.
+ * <p>After a slow read of the relay, another thread scans the outbox and counts its dead rows, unless the statistics
+ * show that there are few. While there are many, the scans go on, and tell the relay where the {@link LiveRows} are.
+ * Only the save loop calls this class.
  *
  * <p>The relay cannot simply continue after the last id that it has read, because rows do not commit in the order of
  * their ids. The other thread cannot read the rows for the relay either, because a roster refuses rows that were read
@@ -55,14 +56,23 @@ public final class DeadRowScanner {
     private static final String COUNT_VISITS =
             "SELECT sum(pg_stat_get_xact_tuples_returned(indexrelid)) FROM pg_index WHERE indrelid = ?::regclass";
 
-    /** An estimate. It leaves out the rows of an open import, which a scan cannot tell from dead ones. */
-    private static final String COUNT_DELETED = "SELECT pg_stat_get_dead_tuples(?::regclass)";
+    private static final String SELECT_STATISTICS = """
+            SELECT pg_stat_get_tuples_inserted(t), pg_stat_get_tuples_deleted(t), pg_stat_get_dead_tuples(t) \
+            FROM (SELECT ?::regclass AS t) outbox""";
 
     private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
 
     private record Worker(Position position, long firstId, long lastId, long rows) {}
 
-    private record Scan(List<Worker> workers, long deadRows) {}
+    /**
+     * Estimates of PostgreSQL, which leave out open transactions. A crash or a failover resets them.
+     *
+     * @param dead the deleted rows that no vacuum has removed yet, whether or not a transaction keeps them
+     */
+    private record Statistics(long inserted, long deleted, long dead) {}
+
+    /** @param invisibleRows the dead rows that the scan has visited, and the rows of open transactions */
+    private record Scan(List<Worker> workers, long invisibleRows) {}
 
     private final Database database;
     private final Executor thread;
@@ -73,8 +83,19 @@ public final class DeadRowScanner {
     private volatile boolean isScanning;
     private volatile long nextScanAt;
 
-    /** How many scans have found many dead rows. Only scans use it. */
-    private long scansInARow;
+    // Only scans use the fields below
+
+    /** Of the last scan that has reached the end of the index. Before the first one, there may be many. */
+    private long invisibleAtLastScan = MANY_DEAD_ROWS;
+
+    /** The count of deleted rows before that scan. */
+    private long deletedAtLastScan;
+
+    /** The count of deleted rows when the present long writer was first seen. */
+    private long deletedBeforeWriter;
+
+    private boolean wereRowsKept;
+    private boolean hasWarned;
 
     /** {@code database} must not use the connection of the save loop. */
     public DeadRowScanner(Database database, Executor thread, LongSupplier nanoTime) {
@@ -117,26 +138,80 @@ public final class DeadRowScanner {
     /** Null if the usual queries serve. */
     private @Nullable LiveRows findLiveRows(@Nullable LiveRows before) {
         String table = database.qualify(" dispatch_outbox").strip();
+        Statistics statistics = database.query(jdbc -> statistics(jdbc, table));
+        if (!mayHaveManyDeadRows(statistics)) {
+            return null; // a scan would read the whole backlog, and each read of a distant database is slow
+        }
         long ofSequence = database.query(jdbc -> number(jdbc, SELECT_DRAWN_ID, table));
         long drawnId = Math.max(ofSequence, before == null ? 0 : before.drawnId());
         // First, so that the scan sees each row with a settled id
         long settledId = database.query(jdbc -> settledIds.advance(jdbc, table, drawnId));
+        if (!settledIds.hasLongWriter()) {
+            deletedBeforeWriter = statistics.deleted();
+        }
         Scan scan = database.read(jdbc -> scan(jdbc, table));
-        if (scan.deadRows() < MANY_DEAD_ROWS || scan.workers().size() == LiveRows.MAX_WORKERS) {
+        if (scan.workers().size() == LiveRows.MAX_WORKERS) {
             return null;
         }
-        // The first scan also counts rows that were deleted since the last pass, such as those of a fan-out
-        scansInARow = before == null ? 1 : scansInARow + 1;
-        if (scansInARow == 2) {
-            log.warn(
-                    "Old transactions keep PostgreSQL from removing {} deleted rows of the outbox; skipping these rows. "
-                            + "End the transactions with the oldest backend_xmin in pg_stat_activity",
-                    scan.deadRows());
+        invisibleAtLastScan = scan.invisibleRows();
+        deletedAtLastScan = statistics.deleted();
+        if (scan.invisibleRows() < MANY_DEAD_ROWS) {
+            return null;
         }
+        if (before == null) {
+            wereRowsKept = false;
+            hasWarned = false;
+        }
+        warnOfKeptRows(table, scan, statistics);
         return new LiveRows(
                 scan.workers().stream().collect(Collectors.toMap(Worker::position, Worker::firstId)),
                 settledId,
                 scan.workers().stream().mapToLong(Worker::lastId).reduce(drawnId, Math::max));
+    }
+
+    /** A scan marks the dead rows that nothing keeps. No query visits them again, but the statistics count them. */
+    private boolean mayHaveManyDeadRows(Statistics statistics) {
+        long deletedSince = statistics.deleted() - deletedAtLastScan;
+        boolean wasReset = deletedSince < 0;
+        return statistics.dead() >= MANY_DEAD_ROWS
+                && (wasReset || invisibleAtLastScan + deletedSince >= MANY_DEAD_ROWS);
+    }
+
+    /** Needs two scans in a row, because one also counts rows that have just died, such as those of a fan-out. */
+    private void warnOfKeptRows(String table, Scan scan, Statistics statistics) {
+        if (hasWarned) {
+            return;
+        }
+        boolean areRowsKept = areRowsKept(table, scan, statistics);
+        if (wereRowsKept && areRowsKept) {
+            hasWarned = true;
+            log.warn(
+                    "Old transactions keep PostgreSQL from removing {} deleted rows of the outbox; skipping these rows. "
+                            + "End the transactions with the oldest backend_xid or backend_xmin in pg_stat_activity",
+                    Math.min(scan.invisibleRows(), statistics.dead()));
+        }
+        wereRowsKept = areRowsKept;
+    }
+
+    /** Whether many of the invisible rows are dead. Beside a long writer, they may be its own rows, as in an import. */
+    private boolean areRowsKept(String table, Scan scan, Statistics statistics) {
+        // A writer keeps each row that is deleted while it is open
+        if (!settledIds.hasLongWriter() || statistics.deleted() - deletedBeforeWriter >= MANY_DEAD_ROWS) {
+            return true;
+        }
+        // After the scan, because an import goes on drawing ids
+        long drawnId = database.query(jdbc -> number(jdbc, SELECT_DRAWN_ID, table));
+        long maxOpenRows = drawnId - statistics.inserted();
+        boolean isSequenceUsable = drawnId > 0 && maxOpenRows >= 0;
+        return isSequenceUsable && scan.invisibleRows() - maxOpenRows >= MANY_DEAD_ROWS;
+    }
+
+    private static Statistics statistics(JdbcTemplate jdbc, String table) {
+        return jdbc.query(
+                        SELECT_STATISTICS,
+                        (row, index) -> new Statistics(row.getLong(1), row.getLong(2), row.getLong(3)),
+                        table)
+                .get(0);
     }
 
     private static Scan scan(JdbcTemplate jdbc, String table) {
@@ -146,8 +221,8 @@ public final class DeadRowScanner {
                 SELECT_WORKERS,
                 (row, index) -> new Worker(Position.of(row), row.getLong(3), row.getLong(4), row.getLong(5)));
         long visits = number(jdbc, COUNT_VISITS, table) - visitsBefore;
-        long invisible = visits - workers.stream().mapToLong(Worker::rows).sum();
-        return new Scan(workers, Math.min(invisible, number(jdbc, COUNT_DELETED, table)));
+        long visible = workers.stream().mapToLong(Worker::rows).sum();
+        return new Scan(workers, visits - visible);
     }
 
     /** 0 for null. */

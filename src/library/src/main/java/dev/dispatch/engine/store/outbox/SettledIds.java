@@ -26,15 +26,23 @@ final class SettledIds {
 
     private List<String> awaited = List.of();
 
+    private boolean hasLongWriter;
+
     /** Returns the highest settled id, or 0. {@code drawnId} must have been drawn before this call. */
     long advance(JdbcTemplate jdbc, String table, long drawnId) {
         List<String> writers = jdbc.query(SELECT_WRITERS, (row, index) -> row.getString(1), PREPARED, table);
-        if (Collections.disjoint(awaited, writers) && !writers.contains(PREPARED)) {
+        hasLongWriter = !Collections.disjoint(awaited, writers) || writers.contains(PREPARED);
+        if (!hasLongWriter) {
             settled = writers.isEmpty() ? drawnId : candidate;
             candidate = drawnId;
             awaited = writers;
         }
         // A failover or a restore can move the sequence back
         return Math.min(settled, drawnId);
+    }
+
+    /** Whether the last {@link #advance} has found a writer that an earlier one had found too. */
+    boolean hasLongWriter() {
+        return hasLongWriter;
     }
 }
