@@ -14,6 +14,7 @@ import dev.dispatch.fixtures.ItemApplication.Item;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.testing.DatabaseSource;
+import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;
@@ -30,6 +31,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
+import org.flywaydb.core.api.configuration.FluentConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -178,6 +180,49 @@ class StoreRecipeTests {
         assertThat(sql(url).queryForList("EXPLAIN " + query).toString()).contains("items_by_shape");
     }
 
+    /** Migrations run before Dispatch creates its tables. */
+    @Test
+    void indexAsAMigrationNeedsTheScriptsBeforeIt() throws IOException {
+        Files.writeString(folder.resolve("V50__index.sql"), documented("CREATE INDEX"));
+        String url = TestDatabase.POSTGRESQL.create(folder);
+
+        assertThatThrownBy(() -> flyway(url).load().migrate())
+                .hasMessageContaining("relation \"dispatch_workers\" does not exist");
+        migrate(TestDatabase.POSTGRESQL, url);
+
+        assertThat(sql(url).queryForList("SELECT indexname FROM pg_indexes", String.class))
+                .contains("devices_by_address");
+    }
+
+    @Test
+    @Nightly
+    void laterFlywayRunsItsFirstScriptOnlyWithTheDocumentedBaseline() throws IOException {
+        String url = TestDatabase.POSTGRESQL.create(folder);
+        start(url).enlist("Ada", ASLEEP);
+        dispatch.closeInstances();
+        String copy = PostgresqlServer.shared().copy(url);
+        Files.writeString(folder.resolve("V1__orders.sql"), "CREATE TABLE orders (id INT)");
+
+        assertThatThrownBy(() -> flyway(url).load().migrate()).hasMessageContaining("non-empty schema");
+        assertThat(flyway(copy).baselineOnMigrate(true).load().migrate().migrationsExecuted)
+                .isZero();
+        Flyway documented = flyway(url)
+                .baselineOnMigrate(Boolean.parseBoolean(documentedValue("spring.flyway.baseline-on-migrate=")))
+                .baselineVersion(documentedValue("spring.flyway.baseline-version="))
+                .load();
+
+        assertThat(documented.migrate().migrationsExecuted).isOne();
+        assertThat(names(start(url))).containsExactly("Ada");
+    }
+
+    private static String documentedValue(String setting) throws IOException {
+        return documented(setting).substring(setting.length());
+    }
+
+    private FluentConfiguration flyway(String url) {
+        return Flyway.configure().dataSource(TestDatabase.connect(url)).locations("filesystem:" + folder);
+    }
+
     private static String forItems(String sql) {
         return sql.replace("address", "shape").replace("devices", "items").replace("10.0.0.7", "asleep");
     }
@@ -197,10 +242,6 @@ class StoreRecipeTests {
                     folder.resolve(String.valueOf(script.getFilename()).replace("V", "V4")),
                     script.getContentAsByteArray());
         }
-        Flyway.configure()
-                .dataSource(TestDatabase.connect(url))
-                .locations("filesystem:" + folder)
-                .load()
-                .migrate();
+        flyway(url).load().migrate();
     }
 }
