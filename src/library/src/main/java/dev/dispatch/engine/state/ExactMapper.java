@@ -28,7 +28,7 @@ import tools.jackson.databind.module.SimpleModule;
 
 /** Derives a mapper that loses nothing from the application's mapper. It still reads whatever that mapper has written. */
 final class ExactMapper {
-    private static final JsonInclude.Value ALWAYS =
+    static final JsonInclude.Value ALWAYS =
             JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS);
 
     private ExactMapper() {}

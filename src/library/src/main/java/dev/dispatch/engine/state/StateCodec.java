@@ -80,7 +80,10 @@ public final class StateCodec<S> {
         this.comparison = new RoundTripCheck(fields, exact);
         this.remedies = new Remedies(mapper);
         this.exactWriter = exact.writerFor(type);
-        this.applicationWriter = mapper.writerFor(type).without(SerializationFeature.INDENT_OUTPUT);
+        // Not eager, because for @JsonInclude(NON_DEFAULT) its serializer creates an instance of the class
+        this.applicationWriter = mapper.writer()
+                .without(SerializationFeature.INDENT_OUTPUT, SerializationFeature.EAGER_SERIALIZER_FETCH)
+                .forType(type);
         this.filteringWriter = SingletonSupplier.of(() -> ExactMapper.from(
                         ComputedGetterFilter.addTo(mapper), type, fields, new FieldNameInspector(false), !isMessage)
                 .writerFor(type));

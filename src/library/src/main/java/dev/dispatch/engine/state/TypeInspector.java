@@ -16,7 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
+import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
@@ -28,6 +30,7 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonSerialize;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.deser.AbstractDeserializer;
+import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.bean.BuilderBasedDeserializer;
@@ -37,7 +40,6 @@ import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.ser.jdk.EnumSerializer;
 import tools.jackson.databind.ser.std.ToEmptyObjectSerializer;
@@ -48,7 +50,7 @@ import tools.jackson.databind.ser.std.ToEmptyObjectSerializer;
  *
  * <p>It must not run code of the application that {@link StateCodec} has not run, because that code may need something
  * from later in the start. A new codec builds the deserializers of all declared types, but only some serializers. So
- * this class goes only where a deserializer of Jackson has gone.
+ * this class goes only where a deserializer of Jackson has gone, and uses {@link UnresolvedSerializers}.
  */
 final class TypeInspector {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -58,15 +60,13 @@ final class TypeInspector {
     private final Set<String> findings = new TreeSet<>();
     private final JsonMapper mapper;
     private final Remedies remedies;
+    private final UnresolvedSerializers serializers;
     private final SerializationContext writing;
     private final DeserializationContext reading;
 
     TypeInspector(JsonMapper application) {
-        mapper = application
-                .rebuild()
-                .addModule(new SimpleModule(TypeInspector.class.getName()).setSerializerModifier(fields))
-                .addModule(new PlaceholderSerializers())
-                .build();
+        mapper = application.rebuild().build(); // with caches of its own
+        serializers = new UnresolvedSerializers(application, fields);
         remedies = new Remedies(mapper);
         try (JsonGenerator generator = mapper.createGenerator(Writer.nullWriter());
                 JsonParser parser = mapper.createParser("")) {
@@ -133,9 +133,7 @@ final class TypeInspector {
     private @Nullable ValueSerializer<?> writerOf(
             JavaType type, AnnotatedClass annotated, ValueDeserializer<?> reader) {
         boolean isReadByJackson = reader instanceof BeanDeserializerBase || reader instanceof EnumDeserializer;
-        return isReadByJackson && !annotated.hasAnnotation(JsonSerialize.class)
-                ? writing.findValueSerializer(type)
-                : null;
+        return isReadByJackson && !annotated.hasAnnotation(JsonSerialize.class) ? serializers.of(type) : null;
     }
 
     private static boolean hasContent(JavaType type) {
@@ -175,20 +173,56 @@ final class TypeInspector {
         }
 
         for (BeanProperty property : written) {
-            List<AnnotatedMember> members = Stream.concat(
-                            Stream.of(property),
-                            read.stream().filter(each -> each.getName().equals(property.getName())))
+            BeanProperty setter = read.stream()
+                    .filter(each -> each.getName().equals(property.getName()))
+                    .findAny()
+                    .orElse(null);
+            List<AnnotatedMember> members = Stream.concat(Stream.of(property), Stream.ofNullable(setter))
                     .flatMap(each -> Stream.ofNullable(each.getMember()))
                     .toList();
             members.forEach(member -> inspectAnnotations(member, type.getName() + "." + property.getName()));
+            if (members.stream().anyMatch(TypeInspector::hasOwnFormat)) {
+                continue;
+            }
             // A getter that only computes a value is never read, so its type does not matter
-            boolean isRead = members.size() > 1
-                    || (members.stream().anyMatch(each -> each.hasAnnotation(JsonUnwrapped.class))
-                            && canSet(reader.getValueType(), property.getName()));
-            if (isRead && members.stream().noneMatch(TypeInspector::hasOwnFormat)) {
+            if (setter instanceof SettableBeanProperty settable && settable.getMember() != null) {
+                visitValues(property.getType(), settable);
+            } else if (members.stream().anyMatch(each -> each.hasAnnotation(JsonUnwrapped.class))
+                    && canSet(reader.getValueType(), property.getName())) {
                 visit(property.getType());
             }
         }
+    }
+
+    /** Visits the type of a property, if Jackson itself reads the values of that property as the type that it writes. */
+    private void visitValues(JavaType written, SettableBeanProperty setter) {
+        JavaType type = setter.getType();
+        if (!innermost(written).equals(innermost(type)) || isAdapted(setter.getMember())) {
+            return;
+        }
+        ValueDeserializer<?> reader = setter.getValueDeserializer();
+        if (reader == null || reader instanceof BeanDeserializerBase || LossDetector.isStandard(reader)) {
+            visit(type);
+        } else { // a module may have set the deserializer only for this property
+            inspectAnnotations(
+                    writing.introspectClassAnnotations(type), type.getRawClass().getName());
+        }
+    }
+
+    /** Ignores containers, because a getter may return an {@code Optional} or another collection than its setter takes. */
+    private static JavaType innermost(JavaType type) {
+        return hasContent(type) ? innermost(type.getContentType()) : type;
+    }
+
+    /** Asks the introspector, because a module may read further annotations, such as the adapters of JAXB. */
+    private boolean isAdapted(AnnotatedMember setter) {
+        DeserializationConfig config = reading.getConfig();
+        AnnotationIntrospector annotations = config.getAnnotationIntrospector();
+        return annotations.findDeserializer(config, setter) != null
+                || annotations.findKeyDeserializer(config, setter) != null
+                || annotations.findContentDeserializer(config, setter) != null
+                || annotations.findDeserializationConverter(config, setter) != null
+                || annotations.findDeserializationContentConverter(config, setter) != null;
     }
 
     /** Asks the description of the type, because its deserializer does not list unwrapped properties. */

@@ -2,8 +2,10 @@ package dev.dispatch.engine.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.dispatch.fixtures.DispatchExtension;
@@ -20,27 +22,48 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DatabindContext;
+import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.annotation.JsonAppend;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.annotation.JsonTypeIdResolver;
 import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.impl.TypeIdResolverBase;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.VirtualBeanPropertyWriter;
+import tools.jackson.databind.util.StdConverter;
 
 /**
  * The check of types runs no code of the application that may need something from later in the start. A class whose
@@ -146,6 +169,45 @@ class TypeCheckSideEffectsTests {
         assertThat(context.getBean(Shop.class).orders().enlist("1", new Order(Stage.OPEN)))
                 .isTrue();
         assertThat(Stage.OPEN).hasToString("Offen");
+    }
+
+    static final class Currencies {
+        static final String HOME = Till.currency.orElseThrow();
+
+        private Currencies() {}
+    }
+
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    static class Price {
+        public String currency = Currencies.HOME;
+    }
+
+    record Cart(Price price) {}
+
+    static class Carts implements Worker<Cart> {
+        @Override
+        public Cart turn(Cart state, Turn turn) {
+            return state;
+        }
+    }
+
+    @AutoConfigureTestWorkers(Carts.class)
+    record Till(Workers<Cart> carts) implements InitializingBean {
+        static volatile Optional<String> currency = Optional.empty();
+
+        @Override
+        public void afterPropertiesSet() {
+            currency = Optional.of("EUR");
+        }
+    }
+
+    @Test
+    void classThatOmitsItsDefaultsCanUseAConstantThatALaterBeanFills() {
+        ConfigurableApplicationContext context =
+                dispatch.applicationWithoutCluster(Till.class).run();
+
+        assertThat(context.getBean(Till.class).carts().enlist("1", new Cart(new Price())))
+                .isTrue();
     }
 
     private static String note(String call) {
@@ -282,6 +344,289 @@ class TypeCheckSideEffectsTests {
     static class Masked {}
 
     record WithSerializers(Masking field, Masked type) {}
+
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    static class WithDefaults {
+        public String pin = note("constructor");
+    }
+
+    static final class OwnFilter {
+        OwnFilter() {
+            note("constructor of a filter");
+        }
+    }
+
+    static class WithFilter {
+        @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = OwnFilter.class)
+        public String pin = "";
+    }
+
+    static class WithNullSerializer {
+        @JsonSerialize(nullsUsing = OwnWriter.class)
+        public String pin = "";
+    }
+
+    static final class OwnConverter extends StdConverter<Object, Object> {
+        OwnConverter() {
+            note("constructor of a converter");
+        }
+
+        @Override
+        public Object convert(Object value) {
+            return value;
+        }
+    }
+
+    static class WithConverter {
+        @JsonSerialize(using = OwnWriter.class, converter = OwnConverter.class)
+        public String pin = "";
+    }
+
+    static class WithAnyGetter {
+        @JsonAnyGetter
+        @JsonInclude(content = JsonInclude.Include.CUSTOM, contentFilter = OwnFilter.class)
+        @JsonSerialize(
+                keyUsing = OwnWriter.class,
+                contentUsing = OwnWriter.class,
+                contentConverter = OwnConverter.class)
+        Map<String, String> further() {
+            return Map.of();
+        }
+    }
+
+    enum AnyKey {
+        ONE;
+
+        AnyKey() {
+            note("initializer");
+        }
+    }
+
+    static class WithEnumInAnAnyGetter {
+        @JsonAnyGetter
+        Map<AnyKey, String> further() {
+            return Map.of();
+        }
+    }
+
+    static final class OwnTypeIds extends TypeIdResolverBase {
+        private static final long serialVersionUID = 1;
+
+        OwnTypeIds() {
+            note("constructor of a resolver");
+        }
+
+        @Override
+        public String idFromValue(DatabindContext context, Object value) {
+            return "one";
+        }
+
+        @Override
+        public String idFromValueAndType(DatabindContext context, Object value, Class<?> type) {
+            return "one";
+        }
+
+        @Override
+        public JsonTypeInfo.Id getMechanism() {
+            return JsonTypeInfo.Id.CUSTOM;
+        }
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.CUSTOM)
+    @JsonTypeIdResolver(OwnTypeIds.class)
+    static class Typed {}
+
+    static class WithTypeIdResolver {
+        public Typed getValue() {
+            return new Typed();
+        }
+    }
+
+    static final class OwnProperty extends VirtualBeanPropertyWriter {
+        OwnProperty() {
+            note("constructor of a virtual property");
+        }
+
+        @Override
+        protected Object value(Object bean, JsonGenerator json, SerializationContext context) {
+            return "";
+        }
+
+        @Override
+        public VirtualBeanPropertyWriter withConfig(
+                MapperConfig<?> config, AnnotatedClass owner, BeanPropertyDefinition property, JavaType type) {
+            return this;
+        }
+    }
+
+    @JsonAppend(props = @JsonAppend.Prop(value = OwnProperty.class, name = "version"))
+    static class WithVirtualProperty {}
+
+    enum Returned {
+        ONE;
+
+        Returned() {
+            note("initializer");
+        }
+    }
+
+    static class WithSetterOfAnotherType {
+        public Returned getValue() {
+            return Returned.ONE;
+        }
+
+        public void setValue(String text) {}
+    }
+
+    /** The codec creates no serializer for the elements of a list, unless their class is final. */
+    record Nesting<T>(List<T> values) {}
+
+    @ParameterizedTest
+    @ValueSource(
+            classes = {
+                WithDefaults.class,
+                WithFilter.class,
+                WithNullSerializer.class,
+                WithConverter.class,
+                WithAnyGetter.class,
+                WithEnumInAnAnyGetter.class,
+                WithTypeIdResolver.class,
+                WithVirtualProperty.class,
+                WithSetterOfAnotherType.class
+            })
+    void codeThatOnlyWritesANestedClassDoesNotRunAtTheStart(Class<?> nested) {
+        assertThat(callsOfTheCheck(JsonMapper.builder(), nested)).isEmpty();
+    }
+
+    static class Plain {
+        public String pin = note("constructor");
+    }
+
+    @Test
+    void inclusionThatTheMapperSetsCreatesNoInstance() {
+        JsonMapper.Builder mapper = JsonMapper.builder()
+                .withConfigOverride(
+                        Plain.class,
+                        type -> type.setInclude(JsonInclude.Value.construct(JsonInclude.Include.NON_DEFAULT, null)));
+
+        assertThat(callsOfTheCheck(mapper, Plain.class)).isEmpty();
+    }
+
+    @Test
+    void serializerOfAModuleIsNotResolved() {
+        ValueSerializer<Object> serializer = new ValueSerializer<>() {
+            @Override
+            public void resolve(SerializationContext context) {
+                note("resolve");
+            }
+
+            @Override
+            public void serialize(Object value, JsonGenerator json, SerializationContext context) {}
+        };
+        JsonMapper.Builder mapper =
+                JsonMapper.builder().addModule(new SimpleModule().addSerializer(Plain.class, serializer));
+
+        assertThat(callsOfTheCheck(mapper, Plain.class)).isEmpty();
+    }
+
+    enum Adapted {
+        ONE;
+
+        Adapted() {
+            note("initializer");
+        }
+    }
+
+    static class WithAdapter {
+        public @Nullable Adapted value;
+    }
+
+    /** Such an introspector reads the adapters of JAXB, for example. */
+    @Test
+    void formatThatAnIntrospectorSetsCountsLikeAnAnnotation() {
+        JsonMapper.Builder mapper = JsonMapper.builder().annotationIntrospector(new JacksonAnnotationIntrospector() {
+            @Override
+            public @Nullable Object findSerializer(MapperConfig<?> config, Annotated element) {
+                return element.getName().equals("value") ? OwnWriter.class : null;
+            }
+
+            @Override
+            public @Nullable Object findDeserializer(MapperConfig<?> config, Annotated element) {
+                return element.getName().equals("value") ? OwnReader.class : null;
+            }
+        });
+
+        assertThat(callsOfTheCheck(mapper, WithAdapter.class)).isEmpty();
+    }
+
+    enum Replaced {
+        ONE;
+
+        Replaced() {
+            note("initializer");
+        }
+    }
+
+    static class WithReplacedReader {
+        public @Nullable Replaced value;
+    }
+
+    @Test
+    void deserializerThatAModuleGivesOnePropertyCountsLikeAnAnnotation() {
+        SimpleModule module = new SimpleModule().setDeserializerModifier(new ValueDeserializerModifier() {
+            @Override
+            public BeanDeserializerBuilder updateBuilder(
+                    DeserializationConfig config, BeanDescription.Supplier bean, BeanDeserializerBuilder builder) {
+                if (bean.getBeanClass() == WithReplacedReader.class) {
+                    SettableBeanProperty value = builder.findProperty(PropertyName.construct("value"));
+                    builder.addOrReplaceProperty(value.withValueDeserializer(new OwnReader()), true);
+                }
+                return builder;
+            }
+        });
+
+        assertThat(callsOfTheCheck(JsonMapper.builder().addModule(module), WithReplacedReader.class))
+                .isEmpty();
+    }
+
+    @Test
+    void stateThatOmitsItsDefaultsIsNotCreatedAtTheStart() {
+        assertThat(callsAtTheStart(JsonMapper.builder(), WithDefaults.class)).isEmpty();
+    }
+
+    interface Unreadable {}
+
+    static class WithOtherContainers {
+        public Optional<Unreadable> getValue() {
+            return Optional.empty();
+        }
+
+        public void setValue(Unreadable value) {}
+    }
+
+    @Test
+    void typeIsStillCheckedIfItsGetterWrapsIt() {
+        TypeInspector inspector = new TypeInspector(JsonMapper.shared());
+
+        inspector.visit(JsonMapper.shared().constructType(WithOtherContainers.class));
+
+        assertThat(inspector.findings())
+                .singleElement()
+                .asString()
+                .startsWith("Jackson cannot read " + Unreadable.class.getName());
+    }
+
+    private static List<String> callsOfTheCheck(JsonMapper.Builder builder, Class<?> nested) {
+        JsonMapper mapper = builder.build();
+        JavaType state = mapper.getTypeFactory().constructParametricType(Nesting.class, nested);
+        var unused = new StateCodec<>(mapper, state);
+        assertThat(calls).as("calls of the codec").isEmpty();
+
+        TypeInspector inspector = new TypeInspector(mapper);
+        inspector.visit(state);
+        assertThat(inspector.findings()).isEmpty();
+        return calls;
+    }
 
     @ParameterizedTest
     @ValueSource(
