@@ -74,6 +74,7 @@ public final class TurnLoop<S> {
     private final TurnExecutor executor;
     private final UnrecordedTurns unrecorded;
     private final CallBudget callBudget;
+    private final CrashHint crashHint;
     private final ExchangeRounds rounds = new ExchangeRounds();
 
     private LoopPhase phase = LoopPhase.NEW;
@@ -131,6 +132,7 @@ public final class TurnLoop<S> {
         PoolLimit poolLimit = new PoolLimit(kind.name(), pools, kind.settings().limit(), clock);
         this.executor = new TurnExecutor(kind, threads, poolLimit, rate, events::wake);
         this.callBudget = new CallBudget(kind.settings().rate());
+        this.crashHint = new CrashHint(kind);
         this.unrecorded = new UnrecordedTurns(kind.name(), executor, client.nanoTime());
     }
 
@@ -306,6 +308,7 @@ public final class TurnLoop<S> {
         boolean takesTurns = !phase.isEnding() && !isKindPaused && link.isOwn();
         List<RunningTurn<S>> turns = takesTurns ? factory.create(link, exchange, answer) : List.of();
         link.completeExchange(exchange, answer, turns, clock.millis());
+        crashHint.onAnswer(answer, links, clock.millis());
         if (answer.recordedAt() != 0 && committer != null) {
             unrecorded.hold(turns, link.key, answer.recordedAt(), committer);
         } else {

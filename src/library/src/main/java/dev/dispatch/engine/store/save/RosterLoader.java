@@ -85,6 +85,7 @@ final class RosterLoader {
         new TreeMap<>(table.marks(ids)).forEach((id, mark) -> empty.put(id, WorkerRoster.stored(mark, nextLoadId())));
         Map<RosterId, WorkerRoster> unfinished = new HashMap<>(empty); // the others belong to their partition threads
         Map<RosterId, Long> bytes = new HashMap<>();
+        Map<String, Integer> crashedByKind = new TreeMap<>();
         try {
             table.fill(empty, loop.clock.millis(), filled -> {
                 unfinished.forEach((id, roster) ->
@@ -94,10 +95,22 @@ final class RosterLoader {
                     throw new CancellationException();
                 }
                 unfinished.keySet().removeAll(filled.keySet());
-                install(filled, permit);
+                install(filled, permit, crashedByKind);
             });
         } catch (CancellationException e) {
             log.debug("Stopped loading", e);
+        }
+        crashedByKind.forEach(RosterLoader::warnOfCrashedTurns);
+    }
+
+    /** Together, the turns may have filled the heap. A lower limit cannot help a single turn. */
+    private static void warnOfCrashedTurns(String kind, int turns) {
+        if (turns > 1) {
+            log.warn(
+                    "{} turns of {} were running during a crash. If an instance ran out of memory, lower dispatch.workers.{}.limit",
+                    turns,
+                    kind,
+                    kind);
         }
     }
 
@@ -111,13 +124,15 @@ final class RosterLoader {
         return context.instances().process().getLeastSignificantBits() + ++loads;
     }
 
-    private void install(Map<RosterId, WorkerRoster> filled, Permit permit) {
+    private void install(Map<RosterId, WorkerRoster> filled, Permit permit, Map<String, Integer> crashedByKind) {
         if (loop.isStopping() || !context.permit().isGrantedSince(permit.since())) {
             throw new CancellationException();
         }
         loop.recordProgress();
-        filled.values()
-                .forEach(roster -> roster.finishLoad(context.crashes().loadCause(wasComplete), loop.clock.millis()));
+        filled.forEach((id, roster) -> {
+            int crashed = roster.finishLoad(context.crashes().loadCause(wasComplete), loop.clock.millis());
+            crashedByKind.merge(id.kind(), crashed, Integer::sum);
+        });
         filled.forEach(loop.lostRows::loaded);
         // A kind may have left the cluster meanwhile
         List<RosterId> served = filled.keySet().stream()

@@ -1,0 +1,128 @@
+package dev.dispatch.functional.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.fixtures.InstanceBuilder;
+import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Nightly;
+import dev.dispatch.worker.Schedule;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.Workers;
+import java.io.IOException;
+import java.lang.ref.Reference;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+
+/** A process with a heap of 512 MB, whose 1,000 turns each hold 2 MB for 4 s. */
+@Nightly
+class LargeTurnsTests {
+    private static final int OUT_OF_MEMORY = 3;
+
+    @Import(EngineInternals.EngineOnly.class)
+    static class Application {
+        @Bean
+        Worker<String> exports() {
+            return new Worker<>() {
+                @Override
+                public String turn(String state, Turn turn) throws InterruptedException {
+                    byte[] document = new byte[2 << 20];
+                    Thread.sleep(4_000);
+                    Reference.reachabilityFence(document);
+                    turn.finish();
+                    return state;
+                }
+
+                @Override
+                public Schedule schedule(String state) {
+                    return Schedule.once();
+                }
+            };
+        }
+
+        @Bean
+        ApplicationRunner runner(Workers<String> exports) {
+            return arguments -> exports.enlist(IntStream.range(0, 1_000)
+                    .boxed()
+                    .collect(Collectors.toMap(number -> "Export " + number, number -> "")));
+        }
+
+        /** Ends when all turns have ended. */
+        public static void main(String[] arguments) {
+            try (ConfigurableApplicationContext context = new InstanceBuilder(Application.class).run(arguments)) {
+                Workers<?> exports = context.getBean(Workers.class);
+                await().atMost(Duration.ofMinutes(8))
+                        .pollInterval(Duration.ofSeconds(1))
+                        .until(() -> exports.stream().findAny().isEmpty());
+            }
+        }
+    }
+
+    private final int port = FreePorts.first();
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path folder;
+
+    @Test
+    void startsAfterACrashNameTheRunningTurnsAndTheLimit() throws IOException, InterruptedException {
+        assertThat(run(OUT_OF_MEMORY)).doesNotContain("dispatch.workers.exports.limit");
+
+        assertThat(run(OUT_OF_MEMORY))
+                .containsOnlyOnce("After a crash, 256 turns of exports begin at once."
+                        + " If an instance ran out of memory, lower dispatch.workers.exports.limit");
+        assertThat(run(OUT_OF_MEMORY))
+                .containsPattern(
+                        "2\\d\\d turns of exports were running during a crash.*dispatch.workers.exports.limit");
+    }
+
+    /** Sizing allows (0.75 × 512 − 48) / 2 = 168 such turns, but G1 takes 3 MB for each of these arrays. */
+    @Test
+    void turnsFitWithALowerLimit() throws IOException, InterruptedException {
+        assertThat(run(0, "--dispatch.workers.exports.limit=112")).doesNotContain("ran out of memory");
+    }
+
+    private String run(int status, String... more) throws IOException, InterruptedException {
+        Path log = Files.createTempFile(folder, "output", ".log");
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx512m",
+                "-XX:+UseG1GC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Application.class.getName(),
+                "--dispatch.cluster.name=test-" + port,
+                "--dispatch.cluster.port=" + port,
+                "--logging.level.dev.dispatch=info",
+                "--dispatch.store.type=sqlite",
+                "--dispatch.store.file=" + folder.resolve("workers.db")));
+        command.addAll(List.of(more));
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor(10, TimeUnit.MINUTES)).as("%s", log).isTrue();
+        } finally {
+            process.destroyForcibly();
+        }
+        assertThat(process.exitValue()).as("%s", log).isEqualTo(status);
+        return Files.readString(log);
+    }
+}
