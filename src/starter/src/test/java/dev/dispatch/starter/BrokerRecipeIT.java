@@ -14,8 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,10 +29,10 @@ import org.springframework.web.client.RestClient;
 /**
  * Runs the recipe for brokers, as it stands in {@code docs/library/messages.md}, against Kafka. The broker and the
  * application are processes with a class path of their own, so no other test downloads or configures a broker.
+ * The consumer has only the settings of the recipe, unless a test sets a wrong one.
  */
 @Nightly
 class BrokerRecipeIT {
-    private static final Pattern RECIPE = Pattern.compile("(?ms)^## Consume from a broker$.*?^```java$(.*?)^```$");
     private static final Path RESOURCES = Path.of("src/starter/src/test/resources/broker");
     private static final String CLUSTER_ID = "cGF5bWVudHMtYnJva2VyMQ";
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -62,23 +60,15 @@ class BrokerRecipeIT {
 
     @BeforeAll
     static void compileTheRecipe(@TempDir Path project) throws IOException, InterruptedException {
-        List<Path> libraries = Host.MINIMAL.resolve(
+        classPath = Builds.application(
                 project,
+                "Payments",
+                Files.readString(RESOURCES.resolve("Payments.java.txt"))
+                        .replace("// RECIPE", Builds.recipe("messages.md", "Consume from a broker")),
                 "org.springframework.boot:spring-boot-starter-jdbc",
                 "org.springframework.boot:spring-boot-starter-kafka",
                 "org.apache.kafka:kafka_2.13",
                 "org.postgresql:postgresql");
-        Path classes = Files.createDirectory(project.resolve("classes"));
-        classPath = Builds.classPath(classes, Host.JAR, libraries);
-
-        Matcher recipe = RECIPE.matcher(Files.readString(Path.of("docs/library/messages.md")));
-        assertThat(recipe.find()).as("the manual has the recipe").isTrue();
-        Path sources = Files.createDirectory(project.resolve("sources"));
-        Files.writeString(
-                sources.resolve("Payments.java"),
-                Files.readString(RESOURCES.resolve("Payments.java.txt"))
-                        .replace("// RECIPE", recipe.group(1).replaceAll("(?m)^class ", "static class ")));
-        Builds.compile(sources, classPath, classes);
     }
 
     /** Not the embedded broker of Spring Kafka, because that one listens on all addresses of the machine. */
@@ -136,7 +126,7 @@ class BrokerRecipeIT {
 
     @Test
     void batchOutlastsMoreFailuresThanSpringAllowsByDefault() throws IOException {
-        startApplication();
+        Program application = startApplication();
         // A sequence counts the failures, because a rollback does not reset it
         jdbc.execute("CREATE SEQUENCE inserts");
         jdbc.execute("ALTER TABLE dispatch_outbox ADD CONSTRAINT outage CHECK (nextval('inserts') > 12)");
@@ -144,15 +134,84 @@ class BrokerRecipeIT {
         publishAll();
 
         awaitEachDepositOnceAndInOrder();
+        assertThat(application.output()).contains("violates check constraint \"outage\"");
+    }
+
+    @Test
+    void recordsFromBeforeTheFirstStartArrive() throws IOException, InterruptedException {
+        Program producer = startApplication("--spring.kafka.listener.auto-startup=false");
+        publishAll();
+        producer.stop();
+
+        startApplication();
+
+        awaitEachDepositOnceAndInOrder();
+    }
+
+    @Test
+    void recordsOfAnAbortedTransactionAreNoPayments() throws IOException {
+        startApplication();
+
+        post("/accounts/Bob/aborted-payment");
+        publishAll();
+
+        awaitEachDepositOnceAndInOrder();
+    }
+
+    @Test
+    void deserializerForOtherTopicsDoesNotApply() throws IOException {
+        startApplication(
+                "--spring.kafka.consumer.key-deserializer=org.apache.kafka.common.serialization.ByteArrayDeserializer",
+                "--spring.kafka.consumer.value-deserializer=org.apache.kafka.common.serialization.LongDeserializer");
+
+        publishAll();
+
+        awaitEachDepositOnceAndInOrder();
+    }
+
+    @Test
+    void recordsWaitUntilAWrongDeserializerIsReplaced() throws IOException, InterruptedException {
+        Program wrong = startApplication("--deserializer=bytes");
+        publishAll();
+        awaitTwoReports(wrong, "ClassCastException");
+        wrong.stop();
+
+        startApplication();
+
+        awaitEachDepositOnceAndInOrder();
+    }
+
+    @Test
+    void malformedRecordIsLoggedAndLosesNoneOfItsBatch() throws IOException, InterruptedException {
+        Program strict = startApplication();
+        publish("Dee", List.of("1", "2", "3 cents", "4"));
+        awaitTwoReports(strict, "NumberFormatException");
+        assertThat(strict.output()).containsPattern("Cannot consume payments/\\d/2\\R");
+        strict.stop();
+
+        startApplication("--deserializer=lenient");
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(depositsOf("Dee")).containsExactly(1L, 2L, 3L, 4L));
+    }
+
+    /** The second report shows that Spring has not given up after the first one. */
+    private static void awaitTwoReports(Program application, String cause) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(application.output())
+                        .containsSubsequence("Seek to current", cause, "Seek to current", cause));
     }
 
     private void publishAll() {
-        PAYMENTS.keySet()
-                .forEach(customer -> http.post()
-                        .uri("/accounts/{customer}/payments", customer)
-                        .body(paymentsOf(customer))
-                        .retrieve()
-                        .toBodilessEntity());
+        PAYMENTS.keySet().forEach(customer -> publish(customer, paymentsOf(customer)));
+    }
+
+    private void publish(String customer, List<?> amounts) {
+        http.post()
+                .uri("/accounts/{customer}/payments", customer)
+                .body(amounts.stream().map(Object::toString).toList())
+                .retrieve()
+                .toBodilessEntity();
     }
 
     private void awaitEachDepositOnceAndInOrder() {
@@ -212,9 +271,6 @@ class BrokerRecipeIT {
                 "--spring.datasource.username=" + PostgresqlServer.USER,
                 "--spring.datasource.password=" + PostgresqlServer.PASSWORD,
                 "--spring.kafka.bootstrap-servers=127.0.0.1:" + brokerPort,
-                "--spring.kafka.consumer.auto-offset-reset=earliest",
-                // By default, the broker waits 45 s for a killed consumer
-                "--spring.kafka.consumer.properties.session.timeout.ms=10000",
                 "--dispatch.store.type=application",
                 "--dispatch.cluster.discovery=database",
                 "--dispatch.bind-address=127.0.0.1",

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.springframework.core.io.FileSystemResource;
@@ -65,6 +67,25 @@ final class Builds {
         return Stream.concat(Stream.of(classes, starter), libraries.stream())
                 .map(file -> file.toAbsolutePath().toString())
                 .collect(joining(File.pathSeparator));
+    }
+
+    /** Returns the first Java example below a heading of the manual, as members of a class. */
+    static String recipe(String page, String heading) throws IOException {
+        Matcher recipe = Pattern.compile("(?ms)^#+ " + Pattern.quote(heading) + "$.*?^```java$(.*?)^```$")
+                .matcher(Files.readString(Path.of("docs/library", page)));
+        assertThat(recipe.find()).as("%s has the recipe '%s'", page, heading).isTrue();
+        return recipe.group(1).replaceAll("(?m)^class ", "static class ");
+    }
+
+    /** Compiles an application of one class on today's starter and further libraries, and returns its class path. */
+    static String application(Path project, String name, String code, String... libraries)
+            throws IOException, InterruptedException {
+        Path classes = Files.createDirectory(project.resolve("classes"));
+        String classPath = classPath(classes, Host.JAR, Host.MINIMAL.resolve(project, libraries));
+        Path sources = Files.createDirectory(project.resolve("sources"));
+        Files.writeString(sources.resolve(name + ".java"), code);
+        compile(sources, classPath, classes);
+        return classPath;
     }
 
     static void compile(Path sources, String classPath, Path classes) throws IOException {

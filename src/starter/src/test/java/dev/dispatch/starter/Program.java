@@ -74,6 +74,12 @@ record Program(Process process, Path log) implements AutoCloseable {
         }
     }
 
+    /** Sends SIGTERM, and waits for the end. */
+    void stop() throws IOException, InterruptedException {
+        process.destroy();
+        awaitExit(143);
+    }
+
     @Override
     public void close() {
         Signals.kill(process);
