@@ -70,6 +70,7 @@
         <datasource-proxy.version>1.11.0</datasource-proxy.version>
         <lincheck.version>3.7</lincheck.version>
         <p6spy.version>3.9.1</p6spy.version>
+        <spring-modulith.version>2.1.1</spring-modulith.version>
         <springdoc.version>3.3.0</springdoc.version>
         <stompjs.version>7.2.1</stompjs.version>
         <turbo.version>8.0.21</turbo.version>

@@ -176,6 +176,7 @@
                     <systemPropertyVariables>
                         <dispatch.version>${project.version}</dispatch.version>
                         <dependency-plugin.version>${maven-dependency-plugin.version}</dependency-plugin.version>
+                        <spring-modulith.version>${spring-modulith.version}</spring-modulith.version>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

@@ -81,7 +81,7 @@ enum Host {
         writeClassPaths(maven, folder);
     }
 
-    /** Resolves only the application's own jars, with further ones as {@code group:artifact}, and returns them. */
+    /** Resolves only the application's own jars, with further ones as {@code group:artifact[:version]}. */
     List<Path> resolve(Path folder, String... further) throws IOException, InterruptedException {
         Path project = folder.resolve(module(With.NOTHING));
         writePom(
@@ -135,7 +135,9 @@ enum Host {
     }
 
     private static String dependency(String coordinates, String more) {
-        return "<dependency><groupId>%s</artifactId>%s</dependency>"
-                .formatted(coordinates.replace(":", "</groupId><artifactId>"), more);
+        String[] parts = coordinates.split(":", 3);
+        String version = parts.length == 3 ? "<version>%s</version>".formatted(parts[2]) : "";
+        return "<dependency><groupId>%s</groupId><artifactId>%s</artifactId>%s</dependency>"
+                .formatted(parts[0], parts[1], version + more);
     }
 }

@@ -61,8 +61,11 @@ final class LifecycleGuard implements RosterClient, ReplySource {
             throw new WorkersUnavailableException(message, null);
         }
         if (opened == null) {
+            // A caller must not wait here, because it may hold a lock, a connection or a bean that the start needs
             throw new IllegalStateException(
-                    "Workers can be used once the application has started, such as in an ApplicationRunner");
+                    "Workers can be used once the application has started, such as in an ApplicationRunner."
+                            + " With Spring Modulith, turn off republish-outstanding-events-on-restart, and call"
+                            + " IncompleteEventPublications.resubmitIncompletePublications in such a runner");
         }
         return opened;
     }
