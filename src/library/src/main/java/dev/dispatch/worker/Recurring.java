@@ -45,6 +45,11 @@ import java.lang.annotation.Target;
  * <p>A job that has used up its {@code max-attempts} skips the run. It does not pause, because one bad night must not
  * stop all later nights.
  *
+ * <p>To start a job of Spring Batch, make {@link Turn#id} a job parameter, and look up the last execution with these
+ * parameters. If it is completed, return. If it is still running, a kill has left it behind, so pass it to
+ * {@code JobOperator.recover}. Then start the job, and throw unless it completes. Spring Batch cannot tell a killed
+ * execution from one on a frozen instance, so its steps must tolerate an overlap.
+ *
  * <p>Two applications that share a store need different kinds for their jobs, so set {@code dispatch.recurring-kind} in
  * one of them.
  *
