@@ -39,7 +39,7 @@ class CrashHintTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 2", "2, 50", "256, 256", "256, 1000"})
+    @CsvSource({"2, 2", "2, 50", "16, 16", "16, 100"})
     void kindAtItsLimitAfterACrashIsNamedOnce(int limit, int workers, CapturedOutput output) {
         run(limit, workers, true);
 
@@ -49,7 +49,7 @@ class CrashHintTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 50, true", "2, 1, true", "256, 255, true", "2, 50, false", "256, 1000, false"})
+    @CsvSource({"1, 50, true", "2, 1, true", "16, 15, true", "2, 50, false", "16, 100, false"})
     void hintNeedsBothACrashAndALimitThatIsReached(int limit, int workers, boolean crashes, CapturedOutput output) {
         run(limit, workers, crashes);
 

@@ -42,8 +42,11 @@ class LargeTurnsTests {
                 @Override
                 public String turn(String state, Turn turn) throws InterruptedException {
                     byte[] document = new byte[2 << 20];
-                    Thread.sleep(4_000);
-                    Reference.reachabilityFence(document);
+                    try {
+                        Thread.sleep(4_000);
+                    } finally {
+                        Reference.reachabilityFence(document);
+                    }
                     turn.finish();
                     return state;
                 }
