@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.dispatch.center.web.Visitor;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
+import dev.dispatch.testing.Nginx;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -44,9 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /** A center behind a real nginx, with the recipe of docs/center/security.md and with mistakes in it. */
-@EnabledIf(
-        value = "dev.dispatch.center.web.security.Nginx#isInstalled",
-        disabledReason = "Needs nginx, such as Debian's package")
+@EnabledIf(value = "dev.dispatch.testing.Nginx#isInstalled", disabledReason = "Needs nginx, such as Debian's package")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ProxyTests extends LoginCenterTest {
     private static final Pattern RECIPE = Pattern.compile("(?s)```nginx\n(.*?)```");

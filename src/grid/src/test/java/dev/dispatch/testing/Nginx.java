@@ -1,9 +1,7 @@
-package dev.dispatch.center.web.security;
+package dev.dispatch.testing;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.testing.FreePorts;
-import dev.dispatch.testing.Signals;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,13 +18,13 @@ import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import org.springframework.util.FileSystemUtils;
 
 /** A real nginx as a process on loopback, in a temporary folder, with a certificate of its own for {@code localhost}. */
-final class Nginx implements AutoCloseable {
+public final class Nginx implements AutoCloseable {
     private final Path folder = Files.createTempDirectory("nginx");
     private final int firstPort = FreePorts.first();
     private final Process process;
 
     /** Starts with these contents of its {@code http} block; {@code PORT} stands for a free port in each. */
-    Nginx(List<String> configurations) throws IOException, InterruptedException {
+    public Nginx(List<String> configurations) throws IOException, InterruptedException {
         Process openssl = start(("openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=localhost"
                         + " -addext subjectAltName=DNS:localhost -keyout dispatch.key -out dispatch.pem")
                 .split(" "));
@@ -53,7 +51,7 @@ final class Nginx implements AutoCloseable {
         }
     }
 
-    static boolean isInstalled() {
+    public static boolean isInstalled() {
         return installed().isPresent();
     }
 
@@ -68,12 +66,12 @@ final class Nginx implements AutoCloseable {
     }
 
     /** The port of the configuration at this place. */
-    int port(int place) {
+    public int port(int place) {
         return firstPort + place;
     }
 
     /** Trusts the certificate of this server. */
-    SSLContext certificates() {
+    public SSLContext certificates() {
         PemSslStoreDetails trusted = PemSslStoreDetails.forCertificate("file:" + folder.resolve("dispatch.pem"));
         return SslBundle.of(new PemSslStoreBundle(null, trusted)).createSslContext();
     }
