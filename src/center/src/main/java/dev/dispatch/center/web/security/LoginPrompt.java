@@ -1,8 +1,11 @@
 package dev.dispatch.center.web.security;
 
 import dev.dispatch.center.web.Cookies;
+import java.net.URI;
 import java.time.Duration;
 import org.springframework.security.oauth2.core.endpoint.OAuth2AuthorizationRequest;
+import org.springframework.web.util.UriBuilder;
+import org.springframework.web.util.UriComponentsBuilder;
 
 /**
  * Lets a user choose another account after a logout or a refusal. The identity provider still has its own session then,
@@ -25,8 +28,21 @@ record LoginPrompt(Cookies cookies) {
 
     void addTo(OAuth2AuthorizationRequest.Builder request) {
         if (cookies.read(PURPOSE) != null) {
-            // Not select_account, which Keycloak does not support
-            request.additionalParameters(parameters -> parameters.put("prompt", "login"));
+            request.authorizationRequestUri(LoginPrompt::withLoginPrompt);
         }
+    }
+
+    /**
+     * The provider's URI may have its own prompt, and OAuth forbids a parameter twice. This method replaces that prompt
+     * instead of extending it, because {@code none} excludes other values, and a provider may accept only one.
+     */
+    private static URI withLoginPrompt(UriBuilder builder) {
+        URI uri = builder.build();
+        String own = UriComponentsBuilder.fromUri(uri).build().getQueryParams().getFirst("prompt");
+        if (own != null && own.contains("login")) {
+            return uri;
+        }
+        // Not select_account, which Keycloak does not support
+        return builder.replaceQueryParam("prompt", "login").build();
     }
 }

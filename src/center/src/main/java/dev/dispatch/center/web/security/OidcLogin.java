@@ -2,6 +2,7 @@ package dev.dispatch.center.web.security;
 
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.web.Cookies;
+import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -147,9 +148,8 @@ class OidcLogin implements ClientRegistrationRepository {
                     logins.loggedIn(request, response, user);
                 })
                 .failureHandler((request, response, failure) -> {
-                    if (failure instanceof OAuth2AuthenticationException e
-                            && ACCOUNT_ERRORS.contains(e.getError().getErrorCode())) {
-                        prompt.require();
+                    if (failure instanceof OAuth2AuthenticationException e) {
+                        adaptPrompt(request, e.getError().getErrorCode());
                     }
                     logins.failedAtProvider(request, response, failure);
                 })
@@ -160,6 +160,16 @@ class OidcLogin implements ClientRegistrationRepository {
                         return filter;
                     }
                 }));
+    }
+
+    private void adaptPrompt(HttpServletRequest request, String error) {
+        // Only the answer to a login that this browser has begun has this attribute
+        boolean isAnswer = request.getAttribute(OidcRequestCookies.RETURN_TO) != null;
+        if (ACCOUNT_ERRORS.contains(error)) {
+            prompt.require();
+        } else if (isAnswer && error.equals(OAuth2ErrorCodes.INVALID_REQUEST)) {
+            prompt.clear(); // a provider that refuses the prompt would otherwise lock the user out
+        }
     }
 
     /** Forgets the tokens of users: nothing needs them after the login. */

@@ -105,13 +105,14 @@ final class IdentityProvider implements AutoCloseable {
                 "jwks_uri", issuer() + "/keys");
     }
 
-    /** The code of a login is its nonce. */
+    /** The code of a login is its nonce. As OAuth demands, a request must not have a parameter twice. */
     private static void authorize(HttpExchange exchange) throws IOException {
         String request = exchange.getRequestURI().getRawQuery();
-        String back = "%s?code=%s&state=%s"
+        boolean isValid = URLUtils.parseParameters(request).values().stream().allMatch(values -> values.size() == 1);
+        String back = "%s?%s&state=%s"
                 .formatted(
                         parameter(request, "redirect_uri"),
-                        parameter(request, "nonce"),
+                        isValid ? "code=" + parameter(request, "nonce") : "error=invalid_request",
                         UriUtils.encode(parameter(request, "state"), UTF_8));
         exchange.getResponseHeaders().add("Location", back);
         exchange.sendResponseHeaders(302, -1);

@@ -65,6 +65,11 @@ abstract class LoginCenterTest {
         settings.add(client + "registration.tower.scope", () -> "openid");
         settings.add(client + "provider.tower.issuer-uri", provider::issuer);
         settings.add(client + "provider.tower.user-name-attribute", () -> "preferred_username");
+        // the same provider, with a prompt in its URI
+        settings.add(client + "registration.moat.client-id", () -> IdentityProvider.CLIENT);
+        settings.add(client + "registration.moat.scope", () -> "openid");
+        settings.add(client + "provider.moat.issuer-uri", provider::issuer);
+        settings.add(client + "provider.moat.authorization-uri", () -> provider.issuer() + "/authorize?prompt=consent");
         settings.add(client + "registration.gone.client-id", () -> IdentityProvider.CLIENT);
         settings.add(client + "provider.gone.issuer-uri", () -> provider.issuer() + "/silent");
         // a provider whose tokens nobody gives out

@@ -34,6 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
 class OidcLoginTests extends LoginCenterTest {
     private static final String LINK = "/oauth2/authorization/castle";
     private static final String WITH_USERNAME = "/oauth2/authorization/tower";
+    private static final String WITH_OWN_PROMPT = "/oauth2/authorization/moat";
     private static final String PROMPT = "prompt=login";
 
     @BeforeEach
@@ -113,6 +114,43 @@ class OidcLoginTests extends LoginCenterTest {
         assertThat(location(visitor.get(LINK))).as("after an unfinished login").contains(PROMPT);
         logInAtProvider("");
         assertThat(location(visitor.get(LINK))).doesNotContain(PROMPT);
+    }
+
+    @Test
+    void userLogsInAgainAtAProviderWhoseUriHasAPrompt() {
+        visitor.get(askProvider(WITH_OWN_PROMPT));
+        visitor.page("/");
+        visitor.form("/logout", Map.of());
+
+        assertThat(location(visitor.get(WITH_OWN_PROMPT))).contains(PROMPT);
+        assertThat(location(visitor.get(askProvider(WITH_OWN_PROMPT)))).isEqualTo("/");
+
+        assertThat(visitor.page("/").body()).contains("alice (moat)");
+        assertThat(location(visitor.get(WITH_OWN_PROMPT))).contains("prompt=consent");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"invalid_request, false", "temporarily_unavailable, true"})
+    void providerThatRefusesThePromptGetsTheNextLoginWithoutIt(String error, boolean asks) {
+        logInAtProvider("");
+        visitor.page("/");
+        visitor.form("/logout", Map.of());
+
+        visitor.get(askProvider(LINK).replaceFirst("code=[^&]*", "error=" + error));
+
+        assertThat(location(visitor.get(LINK)).contains(PROMPT)).isEqualTo(asks);
+    }
+
+    @Test
+    void forgedRefusalOfThePromptChangesNothing() {
+        logInAtProvider("");
+        visitor.page("/");
+        visitor.form("/logout", Map.of());
+
+        visitor.get("/login/oauth2/code/castle?error=invalid_request&state=1");
+        visitor.get("/login/oauth2/code/castle");
+
+        assertThat(location(visitor.get(LINK))).contains(PROMPT);
     }
 
     @Test
