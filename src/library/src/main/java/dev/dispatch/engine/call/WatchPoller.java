@@ -41,7 +41,6 @@ final class WatchPoller {
     /** Each roster has one page under way, so this bounds the heap that reads need. */
     private static final int PAGE_COST = 128_000;
 
-    private static final int LISTENER_THREADS = 16;
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final Watches watches;
@@ -56,11 +55,15 @@ final class WatchPoller {
         this.watches = watches;
         this.client = client;
         this.poller = threads("watch-poller-" + kind, 1);
-        this.listeners = threads("watch-listener-" + kind, LISTENER_THREADS);
+        this.listeners = new ListenerThreads(
+                kind,
+                threads("watch-listener-" + kind, ListenerThreads.THREADS),
+                CompletableFuture.delayedExecutor(ListenerThreads.CHECK_MILLIS, MILLISECONDS, poller),
+                System::nanoTime);
     }
 
     /** These threads exist only while they have work. They inherit nothing from the thread that happens to start them. */
-    private static Executor threads(String name, int count) {
+    static ThreadPoolExecutor threads(String name, int count) {
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         var pool = new ThreadPoolExecutor(count, count, 2_000, MILLISECONDS, new LinkedBlockingQueue<>(), task -> {
             Thread thread = new Thread(null, task, name, 0, false);

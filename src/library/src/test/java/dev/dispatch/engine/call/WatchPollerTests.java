@@ -15,7 +15,9 @@ import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.WorkerWatch;
+import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.Collections;
 import java.util.List;
@@ -33,13 +35,24 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.transaction.support.TransactionOperations;
 
 /** The poller with real threads. The first letter of a name chooses its roster, and a state is known by its size. */
+@ExtendWith(OutputCaptureExtension.class)
 class WatchPollerTests {
     private static final int ABSENT = -1;
     private static final int LARGE = 64 << 10;
 
     private record Read(List<String> names, long nanos) {}
+
+    @RegisterExtension
+    final LoggedWarnings warnings = new LoggedWarnings(Workers.class);
 
     private final String kind = UUID.randomUUID().toString();
     private final ReplicatingClient client = mock();
@@ -157,6 +170,27 @@ class WatchPollerTests {
         assertThat(reads).allMatch(read -> read.names().equals(List.of("Ada")));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {16, 200})
+    void stalledListenersDelayNoOtherAndCauseOneWarning(int count, CapturedOutput log) {
+        AtomicInteger stalled = new AtomicInteger();
+        for (int viewer = 0; viewer < count; viewer++) {
+            watches.add("Ada", worker -> {
+                stalled.incrementAndGet();
+                unblocked.join();
+            });
+        }
+        await().until(() -> stalled.get() >= 16);
+
+        sizes.put("Bob", 1);
+        watches.add("Bob", this::record);
+
+        await().until(() -> seen.equals(List.of(1)) && stalled.get() == count);
+        assertThat(log)
+                .containsOnlyOnce("listeners of " + kind + " are stalled")
+                .contains(getClass().getName() + ".lambda$stalledListeners");
+    }
+
     @Test
     void largeStatesAreReadInSmallPagesThatWaitForBlockedListeners() {
         AtomicInteger blocked = new AtomicInteger();
@@ -164,7 +198,8 @@ class WatchPollerTests {
         sizes.keySet()
                 .forEach(name -> watches.add(name, worker -> {
                     blocked.incrementAndGet();
-                    unblocked.join();
+                    // In a transaction, the listeners get no further threads
+                    TransactionOperations.withoutTransaction().execute(status -> unblocked.join());
                     record(worker);
                 }));
         await().until(() -> blocked.get() == 16);
