@@ -144,7 +144,7 @@ public interface Workers<S> {
      *
      * <p><b>The listener gets the latest value, but not each one.</b> It can miss a whole worker that begins and ends quickly,
      * and it can see a state that a crash then undoes. So watch a worker to display it, and use {@link #afterTurn} to act
-     * on each change. To await a result, first enlist the worker, then watch it, and on an empty value ask {@link #findEnded}.
+     * on each change. To await a result, use {@link #findEnded}.
      *
      * <p>The watch lasts until it is closed, its listener throws, or this instance stops. It outlives its worker, and any
      * failover or outage. The listener gets nothing while {@code find} would throw or this instance rejoins its cluster,
@@ -154,7 +154,10 @@ public interface Workers<S> {
      *
      * <p>A listener gets one value at a time, with its own copy of the state. It runs on a thread of Dispatch, without the
      * caller's thread-locals, and possibly before this method returns. It may block and make calls, and delays no turn.
-     * But the listeners of a kind share a few threads, so many blocked ones delay the others.
+     *
+     * <p>The listeners of a kind share 16 threads. If one stalls, for example on a viewer that has stopped reading, Dispatch
+     * adds a thread after about a second, up to 256 in all. It adds none for a listener that computes, queries by JDBC or
+     * Spring Data, or is in a transaction. So write to a viewer outside of transactions.
      */
     default WorkerWatch watch(String name, Consumer<? super Optional<Status<S>>> listener) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement watch(); TestWorkers does");
@@ -162,6 +165,17 @@ public interface Workers<S> {
 
     /**
      * Returns how the latest worker of a name has ended. It is empty while that worker lives, so call {@link #find} first.
+     *
+     * <p>To await the result of a job, put a unique id into its state. Then poll until the result has that id, or until your
+     * own deadline:
+     *
+     * <pre>{@code
+     * Optional<Ended<Export>> result = exports.findEnded(name).filter(end -> end.state().id().equals(id));
+     * }</pre>
+     *
+     * <p>The id matters if the name was used before. After {@link #onCommit} or {@link #afterTurn}, the new worker appears
+     * a moment later, and until then this method returns the previous one. If jobs can overlap, make the id the name,
+     * because {@code enlist} skips a name that is taken. Do not await a result by {@link #watch}, which can miss a short job.
      *
      * <p>An empty result does not prove that the worker never existed. The store keeps an ended worker for
      * {@code keep-ended}, and up to a million of each kind. Without a store, only about 3,000 with small states are kept.
