@@ -1,14 +1,23 @@
 const byId = id => document.getElementById(id)
 let followed
 let subscription
+let silence
 
 // Changes only the elements that differ, so that an update loses no click and no focus
 const showIn = id => message =>
   Turbo.morphChildren(byId(id), new DOMParser().parseFromString(message.body, 'text/html').body)
 
 function showConnection(state, text) {
+  clearTimeout(silence)
+  if (byId('connection').textContent === text) return // or screen readers would repeat it
   byId('connection').dataset.state = state
   byId('connection').textContent = text
+}
+
+// The list arrives twice a second. A frozen instance keeps its socket open, so only the silence shows it
+function showLive() {
+  showConnection('live', 'Live')
+  silence = setTimeout(() => showConnection('lost', 'Waiting for updates…'), 3000)
 }
 
 function follow(name) {
@@ -30,8 +39,11 @@ const stomp = new StompJs.Client({
   brokerURL: location.origin.replace('http', 'ws') + '/stomp',
   reconnectDelay: 1000,
   onConnect() {
-    showConnection('live', 'Live')
-    stomp.subscribe('/topic/city', showIn('city'))
+    showLive()
+    stomp.subscribe('/topic/city', message => {
+      showLive()
+      showIn('city')(message)
+    })
     follow(followed)
   },
   onWebSocketClose() {
@@ -41,9 +53,10 @@ const stomp = new StompJs.Client({
 })
 stomp.activate()
 
-byId('city').onclick = ({ target }) => {
+byId('city').onclick = ({ target, detail: clicks }) => {
   if (target.matches('.follow')) follow(target.value)
-  if (target.matches('.terminate')) request('DELETE', '/heroes?name=' + encodeURIComponent(target.value))
+  // The second click of a double click can hit the next hero, whose row has moved up
+  if (target.matches('.terminate') && clicks < 2) request('DELETE', '/heroes?name=' + encodeURIComponent(target.value))
 }
 
 byId('create').onsubmit = async event => {

@@ -7,6 +7,7 @@ import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.NeedsBrowser;
 import dev.dispatch.testing.Nightly;
+import dev.dispatch.testing.Signals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +23,15 @@ class HeroesExampleIT {
     private static final String NAME = "<b>Zoë: a/b & c";
     private static final String FIGHTS =
             "return [...document.querySelectorAll('#hero dd')].slice(1).reduce((sum, each) => sum + +each.textContent, 0)";
+
+    /** The first click has removed the first row, so the second one hits the hero that has moved up. */
+    private static final String SECOND_CLICK = """
+            const original = fetch
+            let requests = 0
+            window.fetch = (...all) => (requests++, original(...all))
+            document.querySelector('.terminate').dispatchEvent(new MouseEvent('click', {bubbles: true, detail: 2}))
+            window.fetch = original
+            return requests""";
 
     private final int port = FreePorts.first();
 
@@ -51,6 +61,9 @@ class HeroesExampleIT {
                             script.children().filter(HeroesExampleIT::isJava).count() == 1);
             browser.visitUrl("http://localhost:" + (port + 1));
             browser.awaitText("#instances li:only-child", "12 heroes");
+            freeze(
+                    browser,
+                    script.children().filter(HeroesExampleIT::isJava).findAny().orElseThrow());
         } finally {
             script.toHandle().destroy(); // keeps the pipe open, unlike Process.destroy
             script.waitFor();
@@ -104,6 +117,20 @@ class HeroesExampleIT {
 
         browser.awaitText("#hero", "was terminated");
         browser.awaitNone("tbody tr:nth-child(13)");
+        assertThat(browser.run(SECOND_CLICK))
+                .as("requests of the second click of a double click")
+                .isEqualTo(0L);
+    }
+
+    private static void freeze(Browser browser, ProcessHandle instance) {
+        browser.awaitLive();
+        Signals.send("STOP", instance.pid());
+        try {
+            browser.awaitText("#connection[data-state=lost]", "Waiting for updates");
+        } finally {
+            Signals.send("CONT", instance.pid());
+        }
+        browser.awaitLive();
     }
 
     private static void create(Browser browser) {
