@@ -42,6 +42,9 @@ final class PoolPace {
     /** For how long after {@link #endedAt} that average holds. The next turns of an idle lane may do other work. */
     private long validMillis;
 
+    /** Whether a turn has ever held two connections at once, as in a nested transaction. */
+    private boolean nests;
+
     /** Whether a lane without a turn inside has left the pool to others for as long as its last turn has used it. */
     synchronized boolean hasRested(long now) {
         return Math.abs(now - endedAt) >= lastUseMillis;
@@ -49,7 +52,8 @@ final class PoolPace {
 
     /** Whether another turn may join those that the lane has inside. */
     synchronized boolean allowsAnother(int others, long now) {
-        return Math.abs(now - endedAt) < validMillis
+        return !nests
+                && Math.abs(now - endedAt) < validMillis
                 && others <= usualOthers
                 && Math.abs(now - enteredAt) >= (long) (SPACING * laterMillis);
     }
@@ -71,12 +75,17 @@ final class PoolPace {
         usualOthers = Math.max(usualOthers, others);
     }
 
+    /** Many such turns could take all free connections, and then wait for each other until the pool's timeout. */
+    synchronized void onNestedConnection() {
+        nests = true;
+    }
+
     /** Learns from a turn that has held its first connection for {@code firstHold}, and all of them for {@code hold}. */
     synchronized void onEnd(long turnMillis, long firstHold, long hold, long now) {
         long later = Math.min(turnMillis, hold - firstHold + grownMillis);
         long stillValidMillis = validMillis - Math.abs(now - endedAt);
         laterMillis = stillValidMillis > 0
-                ? laterMillis + (later - laterMillis) / AVERAGED_TURNS
+                ? laterMillis + ((double) later - laterMillis) / AVERAGED_TURNS
                 : Math.max(later, (double) turnMillis / (SPACING * FIRST_WAVE));
         validMillis = Math.max(stillValidMillis, 2 * turnMillis);
         lastUseMillis = Math.min(turnMillis, hold + grownMillis);

@@ -211,6 +211,9 @@ final class PoolUsage {
         }
         pass.changedAt = now;
         pass.connections = Math.max(0, pass.connections + difference);
+        if (pass.connections > 1) {
+            pass.account.pace.onNestedConnection();
+        }
         endArrival(pass);
     }
 

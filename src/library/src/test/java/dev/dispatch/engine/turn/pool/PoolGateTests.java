@@ -188,6 +188,17 @@ class PoolGateTests {
     }
 
     @Test
+    void noFurtherTurnsFollowOnceATurnHasHeldTwoConnections() {
+        pool.install();
+        end(enter(imports).takeConnection().takeConnection().returnConnection());
+        learnBesideABusyApplication(0);
+
+        pool.now += 100;
+
+        assertThat(pool.tryEnter(imports)).isNull();
+    }
+
+    @Test
     void gateForgetsThePaceWhenNoTurnHasEndedForLong() {
         learnBesideABusyApplication(0);
 
