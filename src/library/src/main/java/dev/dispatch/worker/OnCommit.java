@@ -18,16 +18,16 @@ package dev.dispatch.worker;
  *
  * <p>A change belongs to the innermost transaction on the database of the store, and rolls back with a savepoint. That
  * also holds in a JPA callback such as {@code @PostPersist}. In a reactive transaction, or in a
- * {@code @TransactionalEventListener} after the commit, a change is made as without a transaction.
+ * {@code @TransactionalEventListener} after the commit, a change is made as without a transaction. If that listener still
+ * holds the write lock of SQLite, a message gets a commit of its own, and the instance's next call for that worker
+ * waits for the message, unless that call is in a transaction. Other changes block the store for about 2 s.
  *
  * <p>In a post-commit listener of Hibernate, a change gets a commit of its own, so a crash between the two commits loses
  * it. In {@code afterCommit()} of a synchronization without JPA, Spring commits nothing more. The change can then be lost,
  * and Dispatch logs an error. Use {@code REQUIRES_NEW} there.
  *
  * <p>A {@code @TransactionalEventListener} still holds the connection after the commit. On SQLite without JPA, it also
- * holds the write lock, because the driver begins the next transaction at once. A change releases that lock, and so
- * commits what the listener has written. It keeps the lock if the store borrows its connections, as it does from a pool
- * of one. A message then takes effect some milliseconds later, and other changes block the store for about 2 s.
+ * holds the write lock, because the driver begins the next transaction at once.
  */
 public interface OnCommit<S> {
 

@@ -94,6 +94,7 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public void send(String name, WorkerMessage<S> message) {
         rollbacks.checkSend();
+        onCommit.awaitListeners(name);
         sender.send(name, message);
     }
 
@@ -106,6 +107,7 @@ public class KindWorkers<S> implements Workers<S> {
                             .formatted(present.kind(), present.at()),
                     null);
         }
+        onCommit.awaitListeners(name);
         return sender.call(name, message);
     }
 
@@ -122,6 +124,7 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public Optional<Status<S>> find(String name) {
+        onCommit.awaitListeners(name);
         return reader.find(name);
     }
 
@@ -133,17 +136,20 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public Optional<Ended<S>> findEnded(String name) {
+        onCommit.awaitListeners(name);
         return reader.findEnded(name);
     }
 
     @Override
     public Stream<Status<S>> stream() {
+        onCommit.awaitAllListeners();
         return reader.stream();
     }
 
     @Override
     public S update(String name, UnaryOperator<S> change) {
         rollbacks.check("update");
+        onCommit.awaitListeners(name);
         return updater.update(name, change);
     }
 
@@ -151,6 +157,7 @@ public class KindWorkers<S> implements Workers<S> {
     public void put(String name, S state) {
         byte[] json = encoder.encode(name, state);
         rollbacks.check("put");
+        onCommit.awaitListeners(name);
         updater.put(name, state, json);
     }
 
@@ -175,10 +182,12 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public boolean terminate(String name) {
         rollbacks.check("terminate");
+        onCommit.awaitListeners(name);
         return rosters.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0;
     }
 
     private boolean steer(String name, CallHandler.Control steering) {
+        onCommit.awaitListeners(name);
         return rosters.change(
                         named(name),
                         part -> new WorkerCommand.ControlWorkers(UUID.randomUUID(), part, steering, clock.millis()))

@@ -209,23 +209,15 @@ class EmbeddedDatabaseTests {
         }
     }
 
-    /** A plain call would wait for the store, and the store for the only connection. */
+    /** A plain call would wait for the store, and the store for the lock. */
     @ParameterizedTest
-    @CsvSource({
-        "IMMEDIATE, 1, true",
-        "EXCLUSIVE, 1, true",
-        "DEFERRED, 1, false",
-        "IMMEDIATE, 2, false",
-        "EXCLUSIVE, 2, false"
-    })
-    void listenerOfSqliteUsesTheEmptyOutboxOnlyIfItLocksAStoreThatBorrows(
-            String mode, int poolSize, boolean writesRow) {
-        HikariDataSource pool = stores.pool(TestDatabase.SQLITE.create(folder) + "?transaction_mode=" + mode);
-        pool.setMaximumPoolSize(poolSize);
+    @CsvSource({"IMMEDIATE, true", "EXCLUSIVE, true", "DEFERRED, false"})
+    void listenerOfSqliteUsesTheEmptyOutboxOnlyIfItHoldsTheLock(String mode, boolean holdsLock) {
+        DataSource pool = stores.pool(TestDatabase.SQLITE.create(folder) + "?transaction_mode=" + mode);
 
         assertThat(listenerWritesRow(
                         pool, new OutboxInserter(stores.opened(pool).database(), pool)))
-                .isEqualTo(writesRow);
+                .isEqualTo(holdsLock);
     }
 
     @Test

@@ -16,7 +16,6 @@ import dev.dispatch.worker.Workers;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -204,22 +203,23 @@ class SqliteListenerTests {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("managersAndPhases")
-    void otherChangesAreVisibleAtOnce(PlatformTransactionManager manager, TransactionPhase phase) {
+    @Test
+    void listenerSendsAndWritesWhileItReadsAResult() {
         String name = newName();
-        List<String> seen = new ArrayList<>();
+        shop.insert(name);
+        shop.insert(name);
 
-        shop.order(manager, name, phase, () -> {
-            shop.journals.onCommit().enlist(name, "enlisted");
-            seen.add(shop.journal(name));
-            shop.journals.onCommit().put(name, "put");
-            seen.add(shop.journal(name));
-            shop.journals.onCommit().terminate(name);
-            seen.add(shop.journal(name));
+        shop.order(managers.get(0), name, TransactionPhase.AFTER_COMMIT, () -> {
+            shop.sql.query("SELECT name FROM orders", row -> {
+                if (row.getString(1).equals(name)) {
+                    shop.journals.onCommit().send(name, new Entry("row "));
+                    shop.insert(name + " done");
+                }
+            });
         });
 
-        assertThat(seen).containsExactly("enlisted", "put", "no worker");
+        assertThat(shop.journals.call(name, new Entry("end"))).isEqualTo("row row row end");
+        assertThat(shop.orders(name + " done")).isEqualTo(3);
     }
 
     @ParameterizedTest
@@ -260,7 +260,7 @@ class SqliteListenerTests {
     }
 
     @Test
-    void messageArrivesAlthoughTheListenerHoldsTheOnlyConnection(@TempDir Path folder) {
+    void requestSeesTheMessageOfAListenerThatHeldTheOnlyConnection(@TempDir Path folder) {
         Shop small = new Shop(folder, 1);
 
         small.order(
@@ -269,6 +269,7 @@ class SqliteListenerTests {
                 TransactionPhase.AFTER_COMMIT,
                 () -> small.journals.onCommit().send("Ada", new Entry("listener")));
 
+        assertThat(small.journals.stream()).hasSize(1);
         await().untilAsserted(() -> assertThat(small.journal("Ada")).isEqualTo("listener"));
         small.instance.close();
         small.pool.close();

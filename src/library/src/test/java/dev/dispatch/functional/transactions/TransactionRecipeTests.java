@@ -197,13 +197,21 @@ class TransactionRecipeTests {
 
     @Test
     @Slow
-    void plainCallOfAListenerBlocksSqlite(@TempDir Path folder, CapturedOutput log) {
+    void otherChangesOfAListenerAreVisibleAtOnceButBlockSqlite(@TempDir Path folder, CapturedOutput log) {
         String url = TestDatabase.SQLITE.createAsRecommended(folder);
         HikariDataSource pool = dispatch.pool(url);
         ConfigurableApplicationContext instance = startWithListener(pool);
         new TransactionTemplate(new JdbcTransactionManager(pool))
-                .executeWithoutResult(status -> instance.publishEvent(
-                        new Completed(() -> journals(instance).send("Ada", new Entry("listener")))));
+                .executeWithoutResult(status -> instance.publishEvent(new Completed(() -> {
+                    journals(instance).onCommit().enlist("Bob", "new");
+                    journals(instance)
+                            .send(
+                                    "Ada",
+                                    new Entry(journals(instance)
+                                            .find("Bob")
+                                            .orElseThrow()
+                                            .state()));
+                })));
 
         await().until(() -> TestDatabase.names(url, "dispatch_workers").contains("Ada"));
         assertThat(log).contains("Calls are not durable");

@@ -76,26 +76,15 @@ public final class OutboxInserter {
     }
 
     /**
-     * Writes and commits a row if a plain call would overtake earlier rows of the same worker, or if a message could
-     * wait for the connection of its own thread. Returns whether it did. A thread without a transaction calls this.
+     * Writes and commits a row if a plain call would overtake earlier rows of the same worker, or if a message would
+     * wait for the lock of its own thread. Returns whether it did. A thread without a transaction calls this.
      */
     public boolean addBehindOthers(OutboxRow row) {
-        if (!reachesStore()) {
+        // Other changes are visible at once, and the caller may rely on that
+        if (!reachesStore() || !(hasOthers(row) || (row.message() != null && locksStore()))) {
             return false;
         }
-        if (locksStore()) {
-            if (!store.borrowsConnections()) {
-                releaseLock();
-            } else if (row.message() != null) {
-                // The pool may have no other connection. Other changes still wait, because they must be visible at once
-                addAndCommit(row);
-                return true;
-            }
-        }
-        if (!hasOthers(row)) {
-            return false;
-        }
-        if (store.borrowsConnections() && boundConnection.isLeftFromCompletedTransaction()) {
+        if (locksStore() || (store.borrowsConnections() && boundConnection.isLeftFromCompletedTransaction())) {
             addAndCommit(row); // a second connection could wait for this one
             return true;
         }
@@ -109,19 +98,21 @@ public final class OutboxInserter {
     }
 
     /** Whether this thread, as a listener after a transaction, still holds the write lock of SQLite. */
-    private boolean locksStore() {
+    boolean locksStore() {
         // Beside a resource of another transaction manager, the connection may belong to an open outer transaction
         return boundConnection.isLeftFromCompletedTransaction()
                 && TransactionSynchronizationManager.getResourceMap().size() == 1
                 && jdbc.execute((Connection own) -> EmbeddedDatabaseCheck.keepsWriteLock(store.dialect(), own));
     }
 
-    /** Spring would do the same after the listeners, and so commit what they have written. */
-    private void releaseLock() {
-        jdbc.execute((Connection own) -> {
-            own.setAutoCommit(true);
-            return own;
-        });
+    /** The id of the row that this thread has just written, while it {@link #locksStore}. */
+    long lastId() {
+        return Objects.requireNonNull(jdbc.queryForObject("SELECT last_insert_rowid()", Long.class));
+    }
+
+    boolean hasRow(long id) {
+        return store.query(own -> !own.queryForList("SELECT id FROM dispatch_outbox WHERE id = ?", id)
+                .isEmpty());
     }
 
     private boolean hasOthers(OutboxRow row) {

@@ -9,10 +9,16 @@ public final class OutboxWriter {
 
     private final OutboxInserter outbox;
     private final RelayNotifier owners;
+    private final ListenerRows listenerRows;
 
     public OutboxWriter(OutboxInserter outbox, BatchingRosters rosters) {
         this.outbox = outbox;
         this.owners = new RelayNotifier(rosters);
+        this.listenerRows = new ListenerRows(outbox);
+    }
+
+    public ListenerRows listenerRows() {
+        return listenerRows;
     }
 
     /** Writes a row in the present transaction; returns false if that is on another database. */
@@ -34,6 +40,9 @@ public final class OutboxWriter {
     public boolean addBehindOthers(OutboxRow row) {
         boolean isAdded = outbox.addBehindOthers(row);
         if (isAdded) {
+            if (outbox.locksStore()) {
+                listenerRows.add(row.name(), outbox.lastId());
+            }
             owners.wake(Set.of(row.workerId()));
         }
         return isAdded;
