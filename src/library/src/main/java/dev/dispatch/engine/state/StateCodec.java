@@ -61,7 +61,7 @@ public final class StateCodec<S> {
     private final RoundTripCheck comparison;
     private final Remedies remedies;
     private final ObjectWriter exactWriter;
-    private final ObjectWriter applicationWriter;
+    private final SingletonSupplier<ObjectWriter> applicationWriter;
     private final SingletonSupplier<ObjectWriter> filteringWriter;
     private final ObjectReader reader;
 
@@ -80,10 +80,9 @@ public final class StateCodec<S> {
         this.comparison = new RoundTripCheck(fields, exact);
         this.remedies = new Remedies(mapper);
         this.exactWriter = exact.writerFor(type);
-        // Not eager, because for @JsonInclude(NON_DEFAULT) its serializer creates an instance of the class
-        this.applicationWriter = mapper.writer()
-                .without(SerializationFeature.INDENT_OUTPUT, SerializationFeature.EAGER_SERIALIZER_FETCH)
-                .forType(type);
+        // Lazy, because for @JsonInclude(NON_DEFAULT) its serializer creates an instance of the class
+        this.applicationWriter =
+                SingletonSupplier.of(() -> mapper.writerFor(type).without(SerializationFeature.INDENT_OUTPUT));
         this.filteringWriter = SingletonSupplier.of(() -> ExactMapper.from(
                         ComputedGetterFilter.addTo(mapper), type, fields, new FieldNameInspector(false), !isMessage)
                 .writerFor(type));
@@ -226,7 +225,7 @@ public final class StateCodec<S> {
         } catch (IllegalArgumentException refusal) {
             // A deserializer or setter of the application may accept only what the application's mapper writes
             try {
-                return writeChecked(applicationWriter, state, before);
+                return writeChecked(applicationWriter.obtain(), state, before);
             } catch (IllegalArgumentException e) {
                 refusal.addSuppressed(e);
                 throw refusal;

@@ -194,10 +194,10 @@ final class TypeInspector {
         }
     }
 
-    /** Visits the type of a property, if Jackson itself reads the values of that property as the type that it writes. */
+    /** Visits the type of a property, if Jackson itself reads the values of that property as a type that it writes. */
     private void visitValues(JavaType written, SettableBeanProperty setter) {
         JavaType type = setter.getType();
-        if (!innermost(written).equals(innermost(type)) || isAdapted(setter.getMember())) {
+        if (!innermost(type).isTypeOrSubTypeOf(innermost(written).getRawClass()) || isAdapted(setter.getMember())) {
             return;
         }
         ValueDeserializer<?> reader = setter.getValueDeserializer();

@@ -296,6 +296,20 @@ class ReadBackTests {
         assertThat(copy(new Picky()).getTags()).isNull();
     }
 
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    sealed interface Purchase {}
+
+    record Placed(String customer, Picky labels) implements Purchase {}
+
+    @Test
+    void subtypeKeepsItsFieldsInTheApplicationsFormat() {
+        StateCodec<Purchase> codec = codec(Purchase.class);
+
+        Purchase copy = codec.read(codec.write(new Placed("Ada", new Picky()))).state();
+
+        assertThat(((Placed) copy).customer()).isEqualTo("Ada");
+    }
+
     @JsonIgnoreProperties("byName")
     static class Excluding {
         public int kept = 1;
