@@ -157,7 +157,8 @@ public interface Workers<S> {
      *
      * <p>The listeners of a kind share 16 threads. If one stalls, for example on a viewer that has stopped reading, Dispatch
      * adds a thread after about a second, up to 256 in all. It adds none for a listener that computes, queries by JDBC or
-     * Spring Data, or is in a transaction. So write to a viewer outside of transactions.
+     * Spring Data, or is in a transaction. So write to a viewer outside of transactions. Listeners that take over a
+     * second look stalled too, until 16 of them have returned.
      */
     default WorkerWatch watch(String name, Consumer<? super Optional<Status<S>>> listener) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement watch(); TestWorkers does");

@@ -56,6 +56,7 @@ final class ListenerThreads implements Executor {
         /** The checks since the call was last seen to compute or to use the database. */
         long blocked;
 
+        boolean hasBlockedLong;
         boolean isStalled;
     }
 
@@ -68,11 +69,15 @@ final class ListenerThreads implements Executor {
     private boolean isCheckPlanned;
     private long nextWarningAt;
 
-    /** The calls that have counted as stalled, and then returned. */
-    private long returned;
+    /** How many calls have looked stalled, but were only slow, and the age of the slowest of them. */
+    private int slowCalls;
 
-    /** For this many checks, {@link #CROWD_STALL_CHECKS} does not apply. */
-    private int patientChecks;
+    private long slowestAge;
+
+    /** For {@link #patientChecks} more checks, a listener has stalled only after this many. */
+    private long patientLimit;
+
+    private long patientChecks;
 
     /** {@code pool} has {@link #THREADS} threads. {@code nextCheck} runs a task after {@link #CHECK_MILLIS}. */
     ListenerThreads(String kind, ThreadPoolExecutor pool, Executor nextCheck, LongSupplier nanos) {
@@ -107,10 +112,20 @@ final class ListenerThreads implements Executor {
         if (call.isStalled) {
             stalled--;
             resize();
-            // Many that return were only slow. If they wait for one service, each further thread makes them slower
-            if (++returned % THREADS == 0) {
-                patientChecks = STALL_CHECKS;
-            }
+        }
+        if ((call.isStalled || call.hasBlockedLong) && call.age < LONG_CALL_CHECKS) {
+            onSlowCall(call.age);
+        }
+    }
+
+    /** Slow listeners may wait for a service that the application needs too, so their usual time must not add threads. */
+    private void onSlowCall(long age) {
+        slowestAge = Math.max(slowestAge, age);
+        if (++slowCalls == THREADS) {
+            patientLimit = Math.max(STALL_CHECKS, 2 * slowestAge);
+            patientChecks = 2 * patientLimit;
+            slowCalls = 0;
+            slowestAge = 0;
         }
     }
 
@@ -128,7 +143,8 @@ final class ListenerThreads implements Executor {
             return;
         }
         planCheck();
-        int limit = patientChecks == 0 && isCrowdStalled() ? CROWD_STALL_CHECKS : STALL_CHECKS;
+        long usualLimit = isCrowdStalled() ? CROWD_STALL_CHECKS : STALL_CHECKS;
+        long limit = patientChecks > 0 ? patientLimit : usualLimit;
         calls.forEach(call -> check(call, limit));
         if (isCrowdStalled()
                 || calls.stream().filter(call -> call.age >= LONG_CALL_CHECKS).count() >= THREADS) {
@@ -137,9 +153,10 @@ final class ListenerThreads implements Executor {
         resize();
     }
 
-    private void check(Call call, int limit) {
+    private void check(Call call, long limit) {
         call.age++;
         call.blocked++;
+        call.hasBlockedLong |= call.blocked >= STALL_CHECKS;
         if (call.isStalled || (call.blocked < limit && call.blocked % CHECKS_PER_STACK_TRACE != 0)) {
             return;
         }

@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -150,6 +151,26 @@ class ListenerThreadsTests {
         pass(STALL_CHECKS - 1);
 
         assertThat(pool.getMaximumPoolSize()).isEqualTo(32);
+    }
+
+    @Test
+    void listenersThatAlwaysTakeOverASecondGoBackTo16Threads() {
+        List<CompletableFuture<Boolean>> answers =
+                Stream.generate(CompletableFuture<Boolean>::new).limit(6).toList();
+        answers.forEach(answer -> add(16, () -> waitFor(answer)));
+        add(100, () -> waitFor(end));
+        pass(STALL_CHECKS);
+        answers.get(0).complete(true);
+        answers.get(1).complete(true);
+        await().until(() -> pool.getCompletedTaskCount() == 32 && waiting.size() >= 16);
+
+        for (int round = 2; round < answers.size(); round++) {
+            pass(STALL_CHECKS + 8);
+            assertThat(pool.getMaximumPoolSize()).isEqualTo(16);
+            answers.get(round).complete(true);
+            int completed = 16 * (round + 1);
+            await().until(() -> pool.getCompletedTaskCount() == completed);
+        }
     }
 
     @Test
