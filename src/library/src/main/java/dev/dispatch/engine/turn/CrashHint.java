@@ -39,7 +39,7 @@ final class CrashHint {
         if (Math.abs(now - crashSeenAt) < WINDOW_MILLIS && links.turnCount() - links.requestedTurns() >= limit) {
             isDone = true;
             log.warn(
-                    "After a crash, {} turns of {} begin at once. If an instance ran out of memory, lower dispatch.workers.{}.limit",
+                    "After a crash or a kill, {} turns of {} begin at once. If an instance ran out of memory, lower dispatch.workers.{}.limit",
                     limit,
                     kind.name(),
                     kind.name());

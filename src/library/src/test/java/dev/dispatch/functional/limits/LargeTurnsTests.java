@@ -86,7 +86,7 @@ class LargeTurnsTests {
         assertThat(run(OUT_OF_MEMORY)).doesNotContain("dispatch.workers.exports.limit");
 
         assertThat(run(OUT_OF_MEMORY))
-                .containsOnlyOnce("After a crash, 256 turns of exports begin at once."
+                .containsOnlyOnce("After a crash or a kill, 256 turns of exports begin at once."
                         + " If an instance ran out of memory, lower dispatch.workers.exports.limit");
         assertThat(run(OUT_OF_MEMORY))
                 .containsPattern(
