@@ -82,10 +82,10 @@ final class PoolPace {
 
     /** Learns from a turn that has held its first connection for {@code firstHold}, and all of them for {@code hold}. */
     synchronized void onEnd(long turnMillis, long firstHold, long hold, long now) {
-        long later = Math.min(turnMillis, hold - firstHold + grownMillis);
+        double later = (double) Math.min(turnMillis, hold - firstHold + grownMillis);
         long stillValidMillis = validMillis - Math.abs(now - endedAt);
         laterMillis = stillValidMillis > 0
-                ? laterMillis + ((double) later - laterMillis) / AVERAGED_TURNS
+                ? laterMillis + (later - laterMillis) / AVERAGED_TURNS
                 : Math.max(later, (double) turnMillis / (SPACING * FIRST_WAVE));
         validMillis = Math.max(stillValidMillis, 2 * turnMillis);
         lastUseMillis = Math.min(turnMillis, hold + grownMillis);

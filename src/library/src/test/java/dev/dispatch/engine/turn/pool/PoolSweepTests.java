@@ -125,7 +125,7 @@ class PoolSweepTests {
         List<Mix> mixes = List.of(new Mix(Requests.NONE, Kind.DUMP, Kind.MAILS));
 
         assertThat(PoolSweep.measure(mixes, PoolSweep.partlyKeptPools(List.of(2, 3, 4, 5, 10)), List.of(10, 100)))
-                .allMatch(cell -> cell.turnsPerSecond().get(Kind.MAILS) >= 1);
+                .allMatch(cell -> cell.turnsPerSecond().getOrDefault(Kind.MAILS, 0.0) >= 1);
     }
 
     private static int share(Cell cell) {
