@@ -367,12 +367,13 @@ class TurnLoopTests {
     @Test
     void turnsThatWaitForAPoolKeepTheirTimeoutAndMostStayInTheirRoster() {
         WorkerRoster roster = rosterOf(100);
-        AtomicInteger active = new AtomicInteger(4);
+        AtomicInteger active = new AtomicInteger(1);
         gates = List.of(new PoolGate(
-                new ApplicationPool("dataSource", List.of("key"), () -> 4, active::get, () -> 0, mock()), () -> now));
-        // A turn of another kind takes the guaranteed place, and never ends
+                new ApplicationPool("dataSource", List.of("key"), () -> 2, active::get, () -> 0, mock()), () -> now));
+        // A turn of another kind holds one of the two connections, and never ends
         var unused = new PoolLimit("other", gates, 1, () -> now).openTicket();
         TransactionSynchronizationManager.getResource("key");
+        active.incrementAndGet();
         Set<Thread> begun = ConcurrentHashMap.newKeySet();
         worker = (state, turn) -> {
             begun.add(Thread.currentThread());

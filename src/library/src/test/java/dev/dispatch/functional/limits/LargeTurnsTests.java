@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -40,10 +41,10 @@ class LargeTurnsTests {
         Worker<String> exports() {
             return new Worker<>() {
                 @Override
-                public String turn(String state, Turn turn) throws InterruptedException {
+                public String turn(String state, Turn turn) {
                     byte[] document = new byte[2 << 20];
                     try {
-                        Thread.sleep(4_000);
+                        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(4)); // the work of the turn
                     } finally {
                         Reference.reachabilityFence(document);
                     }
