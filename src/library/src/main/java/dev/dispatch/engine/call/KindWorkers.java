@@ -119,6 +119,7 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public long enlist(Map<String, S> states) {
         rollbacks.check("enlist");
+        states.keySet().forEach(onCommit::awaitListeners);
         return enlister.enlist(states);
     }
 

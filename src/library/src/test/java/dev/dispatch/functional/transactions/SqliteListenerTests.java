@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -200,6 +201,26 @@ class SqliteListenerTests {
             assertThat(shop.journals.find(name)).isPresent();
             assertThat(shop.journals.call(name, new Entry("request"))).isEqualTo("listener request");
             assertThat(shop.orders(name)).isEqualTo(phase == TransactionPhase.AFTER_ROLLBACK ? 0 : 1);
+        }
+    }
+
+    /** Without {@code find} before it, which would wait for the message itself. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void firstCallOfTheRequestFollowsTheMessage(boolean enlists) {
+        for (int request = 0; request < 10; request++) {
+            String name = newName();
+
+            shop.order(
+                    managers.get(0),
+                    name,
+                    TransactionPhase.AFTER_COMMIT,
+                    () -> shop.journals.onCommit().send(name, new Entry("listener ")));
+
+            if (enlists) {
+                assertThat(shop.journals.enlist(name, "late ")).isFalse();
+            }
+            assertThat(shop.journals.call(name, new Entry("request"))).isEqualTo("listener request");
         }
     }
 
