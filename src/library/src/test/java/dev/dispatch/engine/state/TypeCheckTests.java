@@ -151,6 +151,29 @@ class TypeCheckTests {
                 .contains(LABEL, "@JsonProperty(\"Not \\\"paid\\\" yet\") OPEN");
     }
 
+    static class Parcel {
+        public Stage stage = Stage.OPEN;
+    }
+
+    static class UrgentParcel extends Parcel {}
+
+    static class NarrowSetter {
+        private UrgentParcel value = new UrgentParcel();
+
+        public Parcel getValue() {
+            return value;
+        }
+
+        public void setValue(UrgentParcel value) {
+            this.value = value;
+        }
+    }
+
+    @Test
+    void setterThatTakesASubtypeOfItsGetterIsChecked() {
+        assertThat(findings(NarrowSetter.class)).singleElement().asString().contains(LABEL);
+    }
+
     @Test
     void subtypesAreNotChecked() {
         assertThat(findings(Step.class)).isEmpty();
