@@ -19,8 +19,8 @@ package dev.dispatch.worker;
  * <p>A change belongs to the innermost transaction on the database of the store, and rolls back with a savepoint. That
  * also holds in a JPA callback such as {@code @PostPersist}. In a reactive transaction, or in a
  * {@code @TransactionalEventListener} after the commit, a change is made as without a transaction. If that listener still
- * holds the write lock of SQLite, a message gets a commit of its own, and the instance's next call for that worker
- * waits for the message, unless that call is in a transaction. Other changes block the store for about 2 s.
+ * holds the write lock of SQLite, a message gets a commit of its own. Outside transactions, the instance's next call
+ * for that worker waits up to 2 s for the message. Other changes of the listener block the store for about 2 s.
  *
  * <p>In a post-commit listener of Hibernate, a change gets a commit of its own, so a crash between the two commits loses
  * it. In {@code afterCommit()} of a synchronization without JPA, Spring commits nothing more. The change can then be lost,

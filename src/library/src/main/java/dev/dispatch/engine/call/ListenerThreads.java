@@ -37,7 +37,7 @@ final class ListenerThreads implements Executor {
      */
     private static final int CROWD_STALL_CHECKS = 2;
 
-    /** A stack trace stops all threads for a moment, so a listener that is not about to count gives one only this often. */
+    /** A stack trace briefly stops all threads. So below the stall limit, take one only once in this many checks. */
     private static final int CHECKS_PER_STACK_TRACE = 10;
 
     /** After 10 s, listeners that get no further threads cause the warning too. */

@@ -23,7 +23,7 @@ final class RosterClock {
     /** How far the wall clock is ahead of the cluster. It is unknown after a load or a merge. */
     private long offset = UNKNOWN;
 
-    /** No delay has begun later than this time, which moves with the others. It is 0 if unknown. */
+    /** The latest wall time seen, or 0 if unknown. A clock step shifts it with the delays. */
     private long latestTime;
 
     RosterClock(ProcessedCommands commands, EntryColumns workers, WorkerLifecycle lifecycle, RosterMail mail) {

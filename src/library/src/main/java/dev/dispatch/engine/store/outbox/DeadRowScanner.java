@@ -85,7 +85,7 @@ public final class DeadRowScanner {
 
     // Only scans use the fields below
 
-    /** Of the last scan that has reached the end of the index. Before the first one, there may be many. */
+    /** The invisible rows of the last complete scan. Before the first scan, assume that there are many. */
     private long invisibleAtLastScan = MANY_DEAD_ROWS;
 
     /** The count of deleted rows before that scan. */

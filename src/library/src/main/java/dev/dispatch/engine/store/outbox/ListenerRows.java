@@ -24,7 +24,7 @@ public final class ListenerRows {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** Nobody may ever ask for a worker, so only about this many rows are remembered. */
+    /** A worker's next call may never come, so only about this many rows are remembered. */
     private static final int REMEMBERED_ROWS = 10_000;
 
     private static final Logger log = LoggerFactory.getLogger(ListenerRows.class);

@@ -23,7 +23,7 @@ final class PoolPace {
     private long enteredAt;
     private long observedAt;
 
-    /** How many connections others used when a turn entered. It follows them down, except into a dip. */
+    /** How many connections others used when a turn entered. Drops if they use fewer for 10 ms. */
     private int usualOthers;
 
     private long usualAt;
