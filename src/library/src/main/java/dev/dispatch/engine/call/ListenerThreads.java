@@ -143,10 +143,11 @@ final class ListenerThreads implements Executor {
             return;
         }
         planCheck();
-        long usualLimit = isCrowdStalled() ? CROWD_STALL_CHECKS : STALL_CHECKS;
+        long usualLimit = isCrowdBlockedFor(STALL_CHECKS) ? CROWD_STALL_CHECKS : STALL_CHECKS;
         long limit = patientChecks > 0 ? patientLimit : usualLimit;
         calls.forEach(call -> check(call, limit));
-        if (isCrowdStalled()
+        // The first added thread can empty the queue, which ends the checks before the rest of a crowd has stalled
+        if ((stalled > 0 && isCrowdBlockedFor(STALL_CHECKS / 2))
                 || calls.stream().filter(call -> call.age >= LONG_CALL_CHECKS).count() >= THREADS) {
             warn();
         }
@@ -168,8 +169,8 @@ final class ListenerThreads implements Executor {
         }
     }
 
-    private boolean isCrowdStalled() {
-        return calls.stream().filter(call -> call.blocked >= STALL_CHECKS).count() >= THREADS;
+    private boolean isCrowdBlockedFor(int checks) {
+        return calls.stream().filter(call -> call.blocked >= checks).count() >= THREADS;
     }
 
     private static boolean isWorking(Thread thread) {

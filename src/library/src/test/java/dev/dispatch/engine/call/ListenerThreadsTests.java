@@ -110,6 +110,21 @@ class ListenerThreadsTests {
     }
 
     @Test
+    void crowdCausesTheWarningAlthoughOneListenerHasStalledEarlier(CapturedOutput log) {
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        add(1, () -> waitFor(end));
+        add(15, () -> waitFor(answer));
+        add(16, () -> waitFor(end));
+        pass(2);
+        answer.complete(true);
+        await().until(() -> pool.getCompletedTaskCount() == 15);
+
+        pass(STALL_CHECKS - 2);
+
+        assertThat(log).containsOnlyOnce(WARNING);
+    }
+
+    @Test
     void threadsGrowTo256AndShrinkWhenTheListenersReturn() {
         add(1_000, () -> waitFor(end));
 
