@@ -48,9 +48,12 @@ class SecondConnectionTests {
     @RegisterExtension
     final DispatchExtension dispatch = new DispatchExtension();
 
-    private final Tasks tasks = new Tasks();
+    private final Tasks briefs = new Tasks();
     private final ApplicationContext instance = CounterApplication.in(dispatch)
-            .beans(beans -> beans.registerBean("tasks", Tasks.class, () -> tasks))
+            .beans(beans -> {
+                beans.registerBean("briefs", Tasks.class, () -> briefs);
+                beans.registerBean("tasks", Tasks.class, Tasks::new);
+            })
             .run();
     private final HikariDataSource pool = instance.getBean(HikariDataSource.class);
     private final JdbcTemplate sql = new JdbcTemplate(pool);
@@ -58,7 +61,10 @@ class SecondConnectionTests {
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
     private final AtomicInteger pastFirstQuery = new AtomicInteger();
 
-    /** The gate begins to track connections only when a turn has had to wait. */
+    /**
+     * The gate begins to track connections only when a turn has had to wait. These turns have their own kind, because the
+     * gate expects the next turns of a kind to behave like those that have just ended.
+     */
     @BeforeEach
     void holdEightOfTenConnectionsAndLetTurnsWait() throws SQLException {
         while (held.size() < 8) {
@@ -66,7 +72,7 @@ class SecondConnectionTests {
         }
         AtomicInteger begun = new AtomicInteger();
         CompletableFuture<Boolean> hasQueue = new CompletableFuture<>();
-        startBacklog("Brief", () -> {
+        startBacklog("briefs", () -> {
             begun.incrementAndGet();
             sql.execute("SELECT 1");
             hasQueue.join(); // or one thread could take all turns, and none would wait
@@ -77,7 +83,7 @@ class SecondConnectionTests {
         } finally {
             hasQueue.complete(true);
         }
-        await().until(() -> tasks.ended.get() == BACKLOG);
+        await().until(() -> briefs.ended.get() == BACKLOG);
     }
 
     @AfterEach
@@ -89,7 +95,7 @@ class SecondConnectionTests {
     void queriesThatTurnsAwaitOnAnExecutorLeaveTheApplicationAConnection() {
         pool.setMaximumPoolSize(50); // on a busy machine, the gate can admit a few turns too many
 
-        startBacklog("Report", () -> {
+        startBacklog("tasks", () -> {
             CompletableFuture<Boolean> connected = new CompletableFuture<>();
             // Keeps the first connection until it has the second, or the outcome would depend on the scheduler
             sql.execute((Connection first) -> {
@@ -108,7 +114,7 @@ class SecondConnectionTests {
 
     @Test
     void busyApplicationSharesItsLastConnectionsWithOnlyTwoTurns() {
-        startBacklog("Sync", () -> {
+        startBacklog("tasks", () -> {
             sql.execute("SELECT 1");
             pastFirstQuery.incrementAndGet();
             end.join();
@@ -120,11 +126,11 @@ class SecondConnectionTests {
         await().until(() -> pastFirstQuery.get() == BACKLOG);
     }
 
-    private void startBacklog(String name, Runnable task) {
-        tasks.task = task;
-        DispatchExtension.<Integer>workers(instance, "tasks")
+    private void startBacklog(String kind, Runnable task) {
+        instance.getBean(kind, Tasks.class).task = task;
+        DispatchExtension.<Integer>workers(instance, kind)
                 .enlist(IntStream.range(0, BACKLOG)
                         .boxed()
-                        .collect(Collectors.toMap(number -> name + " " + number, number -> number)));
+                        .collect(Collectors.toMap(number -> "Task " + number, number -> number)));
     }
 }
