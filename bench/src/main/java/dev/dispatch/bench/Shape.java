@@ -63,7 +63,7 @@ record Shape(
                     "Callers enlist one-time workers, each in a transaction of Spring that has no other statement. "
                             + PEAK_AND_RATE,
                     "dispatch stored db-scheduler",
-                    TURNS_AND_CALLS,
+                    TURNS_AND_CALLS + " backlog",
                     new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT),
                     new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT).withRate(300)),
             withStore(

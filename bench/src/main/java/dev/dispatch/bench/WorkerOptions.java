@@ -65,7 +65,8 @@ final class WorkerOptions {
 
     @Option(
             names = "--cold-only",
-            description = "Measure only the cold window of workers, on new instances for each workload.")
+            description = "Measure only the cold window of workers, on new instances for each workload."
+                    + " In on-commit, the calls then stop, and the time until the backlog is gone is measured too.")
     private boolean isColdOnly;
 
     @Option(

@@ -13,6 +13,8 @@ import dev.dispatch.bench.workers.Workload;
 import dev.dispatch.bench.workers.Workload.Pace;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ final class WorkersCluster {
     /** A backlog has ended if no turn begins for this time. */
     private static final Duration QUIET = Duration.ofSeconds(1);
 
+    private static final Duration BACKLOG_POLL = Duration.ofMillis(250);
     private static final Duration PING_INTERVAL = Duration.ofMillis(100);
 
     private final Cluster cluster;
@@ -65,6 +68,24 @@ final class WorkersCluster {
         ask(cluster.nodes(), "/start");
         enlist();
         return window(length, this::announceWorkload);
+    }
+
+    /** Stops the calls after a window, and measures how long the system needs for the one-time workers that it has left. */
+    Measurements finishBacklog(Measurements window) {
+        long start = System.nanoTime();
+        ask(cluster.nodes(), "/pause");
+        Map<String, Double> counts = window.values();
+        AtomicLong left = new AtomicLong(
+                Math.round(counts.getOrDefault("callCount", 0.0) - counts.getOrDefault("turnCount", 0.0)));
+        boolean isGone = Wait.isTrueWithin(STOP_LIMIT, BACKLOG_POLL, () -> {
+            Figures next = figures(cluster.nodes());
+            return left.addAndGet(next.calls().getTotalCount() - next.lateness().getTotalCount()) <= 0;
+        });
+        if (!isGone) {
+            throw new BenchException(
+                    "%d workers have not begun within %d s".formatted(left.get(), STOP_LIMIT.toSeconds()));
+        }
+        return window.with("backlog", Wait.secondsSince(start));
     }
 
     private void announceWorkload() {

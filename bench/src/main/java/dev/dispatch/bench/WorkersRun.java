@@ -87,8 +87,7 @@ record WorkersRun(BenchContext context, Shape shape, List<Workload> workloads, P
             return List.of(once.repeat(labels(first(), "–"), () -> workers.heap(context.window())));
         }
         List<Row> rows = new ArrayList<>();
-        rows.add(once.repeat(
-                labels(first(), "cold"), () -> workers.start(context.workers().cold())));
+        rows.add(once.repeat(labels(first(), "cold"), () -> cold(workers)));
         if (!context.workers().isColdOnly()) {
             rows.addAll(context.attemptAll(labels(first(), "warm"), () -> warmRows(cluster, workers)));
         }
@@ -97,6 +96,11 @@ record WorkersRun(BenchContext context, Shape shape, List<Workload> workloads, P
             rows.add(context.attempt(labels, () -> once.repeat(labels, workers::rollingDeploy)));
         }
         return rows;
+    }
+
+    private Measurements cold(WorkersCluster workers) {
+        Measurements window = workers.start(context.workers().cold());
+        return shape.has("backlog") && context.workers().isColdOnly() ? workers.finishBacklog(window) : window;
     }
 
     private List<Row> warmRows(Cluster cluster, WorkersCluster workers) {

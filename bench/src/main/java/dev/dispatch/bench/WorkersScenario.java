@@ -24,6 +24,7 @@ final class WorkersScenario extends Scenario {
             Column.LATE,
             new Column("p99", "late p99 ms", 1),
             new Column("latest", "latest ms", 1),
+            new Column("backlog", "backlog is gone after s", 1),
             new Column("newP50", "new workers: late p50 ms", 1),
             new Column("newP99", "new workers: late p99 ms", 1),
             new Column("newLatest", "new workers: latest ms", 1),
