@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.PreparedStatementCallback;
+import org.springframework.jdbc.core.RowCallbackHandler;
 
 /** How a database differs from the others. No dialect uses a class of its driver, which is optional. */
 @SuppressWarnings("ClassInitializationDeadlock") // only these constants load the subclasses
@@ -93,6 +94,18 @@ public abstract class Dialect {
     /** See {@link Database#queryByIndex}. */
     <T> T runWithoutSorting(JdbcTemplate jdbc, Function<JdbcTemplate, T> queries) {
         return queries.apply(jdbc);
+    }
+
+    /**
+     * Reads the committed rows that have one of these keys. Must not run in a transaction.
+     *
+     * @param select a query without a WHERE clause
+     * @param column a column of text that begins an index
+     * @param keys at least one
+     */
+    public void selectByKeys(JdbcTemplate jdbc, String select, String column, String[] keys, RowCallbackHandler onRow) {
+        String sql = select + " WHERE " + column + " IN (?" + ",?".repeat(keys.length - 1) + ")";
+        committedOnly(jdbc).query(sql, onRow, (Object[]) keys);
     }
 
     /** The names of all tables in a schema. */

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowCallbackHandler;
 
 /** PostgreSQL, also behind a pooler that gives each transaction another session. */
 public final class PostgresqlDialect extends Dialect {
@@ -21,10 +22,17 @@ public final class PostgresqlDialect extends Dialect {
     private static final String SET_IDLE_TIMEOUT = "SET LOCAL idle_in_transaction_session_timeout = ";
     private static final String LOCK_TIMEOUT = "55P03";
 
-    /** For short arrays, the server would plan the statements of a save each time. Versions before 12 lack the setting that prevents this. */
-    private static final String CONFIGURE_SAVE = """
-            SELECT set_config('idle_in_transaction_session_timeout', '%s', true), set_config('lock_timeout', '%s', true), \
-            CASE WHEN current_setting('plan_cache_mode', true) IS NOT NULL THEN set_config('plan_cache_mode', 'force_generic_plan', true) END""";
+    /** For short arrays, the server would plan a statement each time. Versions before 12 lack the setting that prevents this. */
+    private static final String FORCE_GENERIC_PLAN =
+            "CASE WHEN current_setting('plan_cache_mode', true) IS NOT NULL THEN set_config('plan_cache_mode', 'force_generic_plan', true) END";
+
+    private static final String CONFIGURE_SAVE =
+            "SELECT set_config('idle_in_transaction_session_timeout', '%s', true), set_config('lock_timeout', '%s', true), "
+                    + FORCE_GENERIC_PLAN;
+
+    /** A kept plan must use the index, even if the table was empty when the server made that plan. */
+    private static final String CONFIGURE_LOOKUP =
+            "SELECT set_config('enable_seqscan', 'off', true), " + FORCE_GENERIC_PLAN;
 
     /** Ends the sessions of this login that have changed a table, and wait for the rest of a statement. */
     private static final String END_STALLED = """
@@ -56,6 +64,21 @@ public final class PostgresqlDialect extends Dialect {
     <T> T runWithoutSorting(JdbcTemplate jdbc, Function<JdbcTemplate, T> queries) {
         return ((StoreJdbcTemplate) jdbc)
                 .withPrelude("SELECT set_config('enable_sort', 'off', true)", row -> {}, queries);
+    }
+
+    /** Lets the server keep the plan, because planning takes longer than the query. One array serves any number of keys. */
+    @Override
+    public void selectByKeys(JdbcTemplate jdbc, String select, String column, String[] keys, RowCallbackHandler onRow) {
+        String sql = select + " WHERE " + column + " = ANY (?::text[])" + PostgresqlStatements.KEEP_PLAN;
+        // The settings end with the implicit transaction of the query, so a borrowed session stays unchanged.
+        // With preferQueryMode=simple they end before the query, but then the server keeps no plan either
+        var unused = ((StoreJdbcTemplate) jdbc).withPrelude(CONFIGURE_LOOKUP, row -> {}, same -> {
+            same.query(
+                    sql,
+                    statement -> statement.setArray(1, statement.getConnection().createArrayOf("text", keys)),
+                    onRow);
+            return true;
+        });
     }
 
     @Override

@@ -18,6 +18,9 @@ final class PostgresqlStatements {
     /** Pgpool-II sends a query to a replica, also within a transaction, unless the query begins with this comment. */
     private static final String ON_PRIMARY = "/*NO LOAD BALANCE*/ ";
 
+    /** Ends a query whose plan the server may keep, because its caller rules out a sequential scan. */
+    static final String KEEP_PLAN = " /*KEEP PLAN*/";
+
     private PostgresqlStatements() {}
 
     static boolean appliesTo(Connection connection) throws SQLException {
@@ -30,7 +33,7 @@ final class PostgresqlStatements {
 
     /** Whether the best plan depends on the size of a table. That of an insert, or of the {@link StatementPipeline} that begins a save, does not. */
     static boolean needsFreshPlan(String sql) {
-        return !sql.startsWith("INSERT ") && !sql.startsWith("BEGIN ");
+        return !sql.startsWith("INSERT ") && !sql.startsWith("BEGIN ") && !sql.endsWith(KEEP_PLAN);
     }
 
     /** The server keeps the plan of a named statement. A plan for an empty table scans that table, however large it has become. */

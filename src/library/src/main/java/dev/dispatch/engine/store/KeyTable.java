@@ -71,17 +71,14 @@ final class KeyTable {
 
     /** When these keys expire, if they are stored. There must be at least one. */
     static Map<Id, Long> findExpiries(Database database, JdbcTemplate jdbc, List<Id> keys) {
-        String select = "SELECT digest, kind, expires_at FROM dispatch_keys WHERE digest IN (?"
-                + ",?".repeat(keys.size() - 1) + ")";
         Map<Id, Long> expiries = new HashMap<>();
         database.dialect()
-                .committedOnly(jdbc)
-                .query(
-                        select,
-                        row -> {
-                            expiries.put(new Id(row.getString(1), row.getString(2)), row.getLong(3));
-                        },
-                        keys.stream().map(Id::digest).toArray());
+                .selectByKeys(
+                        jdbc,
+                        "SELECT digest, kind, expires_at FROM dispatch_keys",
+                        "digest",
+                        keys.stream().map(Id::digest).toArray(String[]::new),
+                        row -> expiries.put(new Id(row.getString(1), row.getString(2)), row.getLong(3)));
         return expiries;
     }
 }

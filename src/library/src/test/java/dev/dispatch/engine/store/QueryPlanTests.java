@@ -10,6 +10,8 @@ import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
+import java.io.IOException;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -168,10 +171,7 @@ class QueryPlanTests {
     void removalsAndKeysReadNoOtherRows() {
         Runnable handle = () -> {
             TestMail.commit(table, MAILS, TestMail.removals(TestMail.waiting("Ada", 0, 2)));
-            List<KeyTable.Id> absent = List.of(KeyTable.Id.of("mails", "Ada", "absent"));
-            Map<KeyTable.Id, Long> expiries =
-                    table.database().query(jdbc -> KeyTable.findExpiries(table.database(), jdbc, absent));
-            assertThat(expiries).isEmpty();
+            assertThat(TestMail.expiries(table, MAILS, "Ada", "absent")).isEmpty();
         };
         sql.execute("VACUUM ANALYZE dispatch_messages, dispatch_keys");
         IntStream.range(0, WARM_UP).forEach(run -> handle.run());
@@ -184,6 +184,35 @@ class QueryPlanTests {
                         .toList()));
 
         assertThat(rowsRead(handle)).isLessThan(10);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PLAIN", "HIDDEN_DRIVER", "NEVER_PREPARED", "SIMPLE_QUERIES"})
+    void keysAreFoundByTheIndexAfterTheirTableHasGrown(SessionMode mode) throws IOException, SQLException {
+        WorkerTable borrowing = OpenStores.newTable(new ApplicationDatabase(mode.lend(session)));
+        Runnable lookUp = () -> TestMail.expiries(borrowing, MAILS, "Ada", "key 7", "absent");
+        sql.execute("ALTER TABLE dispatch_keys SET (autovacuum_enabled = false)");
+        sql.execute("VACUUM ANALYZE dispatch_keys");
+        IntStream.range(0, WARM_UP).forEach(run -> lookUp.run());
+        TestMail.commit(
+                table,
+                MAILS,
+                TestMail.keys(IntStream.range(0, ROWS)
+                        .mapToObj(each -> new UsedKey("Ada", "key " + each, 1))
+                        .toList()));
+
+        assertThat(rowsRead(lookUp)).isOne();
+    }
+
+    @Test
+    void lookupsOfAnyNumberOfKeysShareOneKeptPlan() {
+        IntStream.rangeClosed(1, WARM_UP)
+                .forEach(keys -> TestMail.expiries(table, MAILS, "Ada", Checkpoints.numbered(keys)));
+
+        assertThat(sql.queryForList(
+                        "SELECT custom_plans FROM pg_prepared_statements WHERE statement LIKE '%dispatch_keys WHERE digest%'",
+                        Long.class))
+                .containsExactly(0L);
     }
 
     private void commit(int rows, int names) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxRows;
@@ -21,6 +22,7 @@ import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -110,6 +113,23 @@ class ReadReplicaTests {
                     .isEqualTo(new FencedTable.Committed());
         }
         assertThat(table.find(ITEMS, "Stale")).isEmpty();
+    }
+
+    @Test
+    void keyIsReadFromThePrimaryAndLeavesNoSetting() {
+        HikariDataSource pool = dispatch.pool(createDatabase("keys"));
+        pool.setMaximumPoolSize(1);
+        WorkerTable table = OpenStores.newTable(new ApplicationDatabase(new DelegatingDataSource(pool) {}));
+        table.open();
+        TestMail.commit(table, ITEMS, TestMail.keys(List.of(new UsedKey("Ada", "paid", 7))));
+
+        for (int run = 0; run < 8; run++) { // until the driver has prepared the query
+            assertThat(TestMail.expiries(table, ITEMS, "Ada", "paid").values()).containsExactly(7L);
+        }
+
+        String settings = "SELECT current_setting('enable_seqscan') || ' ' || current_setting('plan_cache_mode')";
+        assertThat(new JdbcTemplate(pool).queryForObject("/*NO LOAD BALANCE*/ " + settings, String.class))
+                .isEqualTo("on auto");
     }
 
     private static OutboxRow run(String name) {

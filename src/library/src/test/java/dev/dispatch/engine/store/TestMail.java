@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Makes and commits mail without a roster. */
 final class TestMail {
@@ -89,6 +90,14 @@ final class TestMail {
                 List.of(),
                 mail,
                 List.of());
+    }
+
+    /** Looks up keys of a worker in one query. */
+    static Map<KeyTable.Id, Long> expiries(WorkerTable table, RosterId roster, String name, String... keys) {
+        List<KeyTable.Id> ids = Stream.of(keys)
+                .map(key -> KeyTable.Id.of(roster.kind(), name, key))
+                .toList();
+        return table.database().query(jdbc -> KeyTable.findExpiries(table.database(), jdbc, ids));
     }
 
     /** Commits from the stored mark. */

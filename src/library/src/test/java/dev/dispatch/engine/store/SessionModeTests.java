@@ -1,0 +1,62 @@
+package dev.dispatch.engine.store;
+
+import static dev.dispatch.engine.store.OpenStores.SITES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/** The statements whose plans PostgreSQL keeps work in each kind of borrowed session, and leave its settings alone. */
+@Slow
+@ParameterizedClass
+@EnumSource(SessionMode.class)
+class SessionModeTests {
+    /** The driver prepares a statement at its fifth run, and the server keeps a plan after five more. */
+    private static final int RUNS = 15;
+
+    @RegisterExtension
+    final OpenStores stores = new OpenStores();
+
+    private final SingleConnectionDataSource session = new SingleConnectionDataSource(
+            PostgresqlServer.shared().createDatabase(), PostgresqlServer.USER, PostgresqlServer.PASSWORD, true);
+    private final JdbcTemplate sql = new JdbcTemplate(session);
+    private final WorkerTable table;
+
+    SessionModeTests(SessionMode mode) throws IOException, SQLException {
+        stores.closeLater(session::destroy);
+        table = stores.opened(mode.lend(session));
+    }
+
+    @Test
+    void lookupFindsItsKeysAndLeavesNoSetting() {
+        TestMail.commit(
+                table,
+                SITES,
+                TestMail.keys(
+                        List.of(new UsedKey("Ada", "a", 7), new UsedKey("Ada", "b", 8), new UsedKey("Ada", "c", 9))));
+
+        for (int run = 0; run < RUNS; run++) {
+            assertThat(TestMail.expiries(table, SITES, "Ada", "a").values()).containsExactly(7L);
+            assertThat(TestMail.expiries(table, SITES, "Ada", "b", "absent", "c"))
+                    .isEqualTo(
+                            Map.of(KeyTable.Id.of("sites", "Ada", "b"), 8L, KeyTable.Id.of("sites", "Ada", "c"), 9L));
+            assertDefaultSettings();
+        }
+    }
+
+    private void assertDefaultSettings() {
+        assertThat(sql.queryForObject("SHOW enable_seqscan", String.class)).isEqualTo("on");
+        assertThat(sql.queryForObject("SHOW plan_cache_mode", String.class)).isEqualTo("auto");
+    }
+}
