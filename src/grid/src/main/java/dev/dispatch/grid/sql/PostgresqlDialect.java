@@ -3,6 +3,7 @@ package dev.dispatch.grid.sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -153,11 +154,18 @@ public final class PostgresqlDialect extends Dialect {
                 .formatted(table.table(), table.key(), condition, rows);
     }
 
-    /** Uses one statement with an array for each column, which is faster than a batch. */
+    /** Uses one statement with an array for each column, which is faster than a batch. For one row, plain values are faster still. */
     @Override
     public void upsert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
         List<String> types = types(table, rows, "text", "int8");
-        pipeline.add(table.onConflict(selectArrays(types)), arrays(types, rows), count -> {});
+        if (rows.size() == 1) {
+            // With the casts, each combination of types has its own text. Otherwise the driver would prepare the
+            // statement again whenever a column of text changes to or from null
+            String values = "VALUES (?::" + String.join(", ?::", types) + ")";
+            pipeline.add(table.onConflict(values), Arrays.asList(rows.get(0)), count -> {});
+        } else {
+            pipeline.add(table.onConflict(selectArrays(types)), arrays(types, rows), count -> {});
+        }
     }
 
     @Override
@@ -172,13 +180,14 @@ public final class PostgresqlDialect extends Dialect {
         addWithoutScan(
                 pipeline,
                 "DELETE FROM " + table.table() + " WHERE " + table.key() + " = ANY (?::text[])",
-                arrays(List.of("text"), keys));
+                arrays(List.of("text"), keys),
+                count -> {});
     }
 
     /** The server keeps the plans of a pipeline. A plan for an empty table would scan that table, however large it has become. */
-    public static void addWithoutScan(StatementPipeline pipeline, String sql, List<?> parameters) {
+    public static void addWithoutScan(StatementPipeline pipeline, String sql, List<?> parameters, LongConsumer result) {
         pipeline.add("SET LOCAL enable_seqscan = off");
-        pipeline.add(sql, parameters, count -> {});
+        pipeline.add(sql, parameters, result);
         pipeline.add("SET LOCAL enable_seqscan TO DEFAULT");
     }
 

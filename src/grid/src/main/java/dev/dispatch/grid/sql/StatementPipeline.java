@@ -4,6 +4,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -100,13 +101,16 @@ public final class StatementPipeline {
         });
     }
 
-    private static void bind(PreparedStatement statement, List<Queued> sent) throws SQLException {
+    private void bind(PreparedStatement statement, List<Queued> sent) throws SQLException {
         int index = 0;
         for (Queued each : sent) {
             for (Object value : each.parameters()) {
                 if (value instanceof ArrayValue array) {
                     statement.setArray(
                             ++index, statement.getConnection().createArrayOf(array.type(), array.elements()));
+                } else if (value == null && joinsStatements) {
+                    // The type that Dialect.types gives a null. Without one, the driver would ask the server for it
+                    statement.setNull(++index, Types.BIGINT);
                 } else {
                     statement.setObject(++index, value);
                 }

@@ -12,7 +12,9 @@ public final class Upsert {
     private final List<String> names;
     private final int keys;
     private final String where;
-    private final Set<String> kept;
+
+    /** Built once, because each save needs it. */
+    private final String assignments;
 
     /** Always replaces a row. */
     public Upsert(String table, String columns, int keys) {
@@ -36,7 +38,8 @@ public final class Upsert {
         this.names = List.of(columns.split(", "));
         this.keys = keys;
         this.where = where;
-        this.kept = kept;
+        this.assignments = join(
+                names.stream().skip(keys).filter(name -> !kept.contains(name)).toList(), "%1$s = excluded.%1$s", ", ");
     }
 
     /** This statement, but a stored row keeps the value of one column. */
@@ -71,8 +74,7 @@ public final class Upsert {
 
     /** Assigns the columns outside the key from the row {@code excluded}. */
     String assignments() {
-        return join(
-                names.stream().skip(keys).filter(name -> !kept.contains(name)).toList(), "%1$s = excluded.%1$s", ", ");
+        return assignments;
     }
 
     /** The statement of PostgreSQL and SQLite, for the rows of a VALUES clause or a query. */

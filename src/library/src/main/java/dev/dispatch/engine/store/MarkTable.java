@@ -39,10 +39,18 @@ final class MarkTable {
             WHERE (old.kind, old.roster, old.changes, old.hash) IN (SELECT kind, roster, changes, hash FROM moves) RETURNING 1) \
             %s FROM moved""".formatted(Fence.select("count(*)", "(SELECT count(*) FROM moves)", Fence.STALE_MARK));
 
+    /** For a single mark that exists, a plain update is cheaper than the arrays. */
+    private static final String MOVE_ONE = "WITH moved AS (%s RETURNING 1) %s FROM moved"
+            .formatted(UPDATE, Fence.select("count(*)", "1", Fence.STALE_MARK));
+
     /** The compare-and-set of one mark. The two marks differ, or MySQL with {@code useAffectedRows} would not count the row. */
     record Move(String kind, int roster, Mark from, Mark to) {
         private @Nullable Object[] values() {
             return new @Nullable Object[] {kind, roster, from.number(), from.hash(), to.number(), to.hash()};
+        }
+
+        private List<Object> updateParameters() {
+            return List.of(to.number(), to.hash(), kind, roster, from.number(), from.hash());
         }
     }
 
@@ -74,7 +82,11 @@ final class MarkTable {
      * @param moved is told how many marks each statement has moved
      */
     static void move(Dialect dialect, StatementPipeline pipeline, List<Move> moves, LongConsumer moved) {
-        if (dialect == Dialect.POSTGRESQL) {
+        if (dialect == Dialect.POSTGRESQL
+                && moves.size() == 1
+                && !moves.get(0).from().equals(Mark.NONE)) {
+            PostgresqlDialect.addWithoutScan(pipeline, MOVE_ONE, moves.get(0).updateParameters(), moved);
+        } else if (dialect == Dialect.POSTGRESQL) {
             List<String> types = List.of("text", "int8", "int8", "int8", "int8", "int8");
             pipeline.add(
                     MOVE_ARRAYS,
@@ -100,10 +112,7 @@ final class MarkTable {
                     List.of(move.kind(), move.roster(), to.number(), to.hash(), move.kind(), move.roster()),
                     moved);
         } else {
-            pipeline.add(
-                    UPDATE,
-                    List.of(to.number(), to.hash(), move.kind(), move.roster(), from.number(), from.hash()),
-                    moved);
+            pipeline.add(UPDATE, move.updateParameters(), moved);
         }
     }
 

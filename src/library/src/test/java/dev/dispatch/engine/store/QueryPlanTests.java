@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
+import dev.dispatch.engine.store.save.FencedTable;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.ApplicationDatabase;
@@ -213,6 +214,31 @@ class QueryPlanTests {
                         "SELECT custom_plans FROM pg_prepared_statements WHERE statement LIKE '%dispatch_keys WHERE digest%'",
                         Long.class))
                 .containsExactly(0L);
+    }
+
+    @Test
+    void saveOfOneRosterReadsNoOtherMarks() {
+        IntConsumer save = from -> assertThat(table.commit(0, Map.of(MAILS, Checkpoints.checkpoint(from)), 0))
+                .isEqualTo(new FencedTable.Committed());
+        sql.execute("ALTER TABLE dispatch_marks SET (autovacuum_enabled = false)");
+        sql.execute("VACUUM ANALYZE dispatch_marks");
+        IntStream.range(0, WARM_UP).forEach(save);
+        sql.execute(
+                "INSERT INTO dispatch_marks SELECT 'kind ' || k, r, 1, 1 FROM generate_series(1, 100) k, generate_series(0, 52) r");
+
+        assertThat(rowsRead(() -> save.accept(WARM_UP))).isOne();
+    }
+
+    @Test
+    void rowsWithAndWithoutNullsKeepTheirPlans() {
+        IntConsumer save = run -> Checkpoints.save(table, Map.of(MAILS, List.of(SessionModeTests.varied("Ada", run))));
+        String plans = "SELECT name FROM pg_prepared_statements WHERE statement LIKE 'INSERT INTO %dispatch_workers%'";
+        IntStream.range(0, 2 * WARM_UP).forEach(save);
+        List<String> before = sql.queryForList(plans, String.class);
+
+        IntStream.range(0, WARM_UP).forEach(save);
+
+        assertThat(sql.queryForList(plans, String.class)).isNotEmpty().hasSameElementsAs(before);
     }
 
     private void commit(int rows, int names) {

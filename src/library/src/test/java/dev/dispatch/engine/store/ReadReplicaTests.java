@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxRows;
 import dev.dispatch.engine.store.save.FencedTable;
@@ -113,6 +114,22 @@ class ReadReplicaTests {
                     .isEqualTo(new FencedTable.Committed());
         }
         assertThat(table.find(ITEMS, "Stale")).isEmpty();
+    }
+
+    @Test
+    void proxyDoesNotPassOnTheCommitOfAStaleSaveOfSeveralRosters() {
+        WorkerTable table = OpenStores.newTable(new ApplicationDatabase(dispatch.pool(createDatabase("fences"))));
+        table.open();
+        for (int from = 0; from < 8; from++) { // until the driver has prepared the statements
+            assertThat(table.commit(7, twoRosters(from, "Stale"), 0)).isEqualTo(new FencedTable.StaleEpoch());
+            assertThat(table.commit(0, twoRosters(from + 1, "Stale"), 0)).isEqualTo(new FencedTable.StaleMark());
+            assertThat(table.commit(0, twoRosters(from, "Ada"), 0)).isEqualTo(new FencedTable.Committed());
+        }
+        assertThat(table.find(ITEMS, "Stale")).isEmpty();
+    }
+
+    private static Map<RosterId, RosterCheckpoint> twoRosters(int from, String name) {
+        return Map.of(ITEMS, Checkpoints.checkpoint(from, name), OpenStores.SITES, Checkpoints.checkpoint(from, name));
     }
 
     @Test

@@ -96,6 +96,7 @@ class RejectedRowTests {
 
         assertThat(commit(checkpoint(0, "Ada", "Eve"))).isEqualTo(new Committed());
         assertThat(commit(checkpoint(0, "Bob"))).isEqualTo(new StaleMark());
+        assertRejectsBob(checkpoint(1, "Bob"), "picky");
     }
 
     @ParameterizedTest

@@ -144,6 +144,38 @@ class SaveTransactionTests {
         assertThat(commit(save)).isEqualTo(new StaleEpoch());
     }
 
+    /** PostgreSQL has other statements for one mark and one row than for several. */
+    @Test
+    void staleMarkRefusesASaveOfOneRow() {
+        commit(Map.of(SITES, checkpoint(0, "Ada"), OTHER_SITES, checkpoint(0)));
+        List<?> before = content();
+
+        for (Mark stale : List.of(Mark.NONE, new Mark(2, mark(1).hash()), new Mark(1, mark(1).hash() + 1))) {
+            assertThat(commit(Map.of(SITES, checkpoint(stale, workers("Eve"), List.of()))))
+                    .isEqualTo(new StaleMark());
+        }
+        assertThat(commit(Map.of(MAILS, checkpoint(1, "Eve"))))
+                .as("a missing mark")
+                .isEqualTo(new StaleMark());
+        assertThat(content()).isEqualTo(before);
+
+        assertThat(commit(Map.of(SITES, checkpoint(1, "Eve")))).isEqualTo(COMMITTED);
+        assertThat(table.marks(Set.of(SITES, OTHER_SITES))).isEqualTo(Map.of(SITES, mark(2), OTHER_SITES, mark(1)));
+    }
+
+    @Test
+    void staleEpochRefusesASaveOfOneRowAndOfSeveral() {
+        commit(Map.of(SITES, checkpoint(0), MAILS, checkpoint(0)));
+        List<?> before = content();
+
+        assertThat(table.commit(EPOCH - 1, Map.of(SITES, checkpoint(1, "Ada")), NOW))
+                .isEqualTo(new StaleEpoch());
+        assertThat(table.commit(EPOCH - 1, Map.of(SITES, checkpoint(1, "Ada"), MAILS, checkpoint(1, "Bob")), NOW))
+                .isEqualTo(new StaleEpoch());
+
+        assertThat(content()).isEqualTo(before);
+    }
+
     @Test
     void fullCheckpointEndsTheWorkersThatItLacks() {
         commit(Map.of(
@@ -186,14 +218,17 @@ class SaveTransactionTests {
     void oneOfTwoOwnersWinsEachMark() {
         List<WorkerTable> owners = List.of(table, open());
         for (int from = 0; from < 20; from++) {
-            Map<RosterId, RosterCheckpoint> save = Map.of(
+            Map<RosterId, RosterCheckpoint> several = Map.of(
                     SITES, checkpoint(from, "Ada"), MAILS, checkpoint(from), new RosterId("new", from), checkpoint(0));
+            Map<RosterId, RosterCheckpoint> one = Map.of(OTHER_SITES, checkpoint(from, "Bob"));
 
-            assertThat(owners.stream()
-                            .map(owner -> inBackground(() -> owner.commit(EPOCH, save, NOW)))
-                            .toList())
-                    .map(CompletableFuture::join)
-                    .containsExactlyInAnyOrder(COMMITTED, new StaleMark());
+            for (Map<RosterId, RosterCheckpoint> save : List.of(several, one)) {
+                assertThat(owners.stream()
+                                .map(owner -> inBackground(() -> owner.commit(EPOCH, save, NOW)))
+                                .toList())
+                        .map(CompletableFuture::join)
+                        .containsExactlyInAnyOrder(COMMITTED, new StaleMark());
+            }
         }
     }
 

@@ -4,6 +4,8 @@ import static dev.dispatch.engine.store.OpenStores.SITES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.store.save.FencedTable;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import java.io.IOException;
@@ -53,6 +55,39 @@ class SessionModeTests {
                             Map.of(KeyTable.Id.of("sites", "Ada", "b"), 8L, KeyTable.Id.of("sites", "Ada", "c"), 9L));
             assertDefaultSettings();
         }
+    }
+
+    @Test
+    void rowThatIsSavedAloneEqualsOneThatIsSavedWithOthers() {
+        String select = "SELECT (to_jsonb(w) - 'name')::text FROM dispatch_workers w WHERE name = ?";
+        for (int run = 0; run < 2 * RUNS; run++) {
+            Checkpoints.save(table, Map.of(SITES, List.of(varied("Bob", run), varied("Eve", run))));
+            Checkpoints.save(table, Map.of(SITES, List.of(varied("Ada", run))));
+
+            assertThat(sql.queryForObject(select, String.class, "Ada"))
+                    .isEqualTo(sql.queryForObject(select, String.class, "Bob"));
+            assertDefaultSettings();
+        }
+    }
+
+    @Test
+    void staleSaveOfOneRowIsRefusedAndLeavesNoSetting() {
+        for (int from = 0; from < RUNS; from++) {
+            assertThat(table.commit(7, Map.of(SITES, Checkpoints.checkpoint(from, "Stale")), 0))
+                    .isEqualTo(new FencedTable.StaleEpoch());
+            assertThat(table.commit(0, Map.of(SITES, Checkpoints.checkpoint(from + 1, "Stale")), 0))
+                    .isEqualTo(new FencedTable.StaleMark());
+            assertDefaultSettings();
+            OpenStores.save(table, "Ada");
+        }
+        assertThat(table.find(SITES, "Stale")).isEmpty();
+    }
+
+    /** In even runs, the text {@code exact_state} and the number {@code ended_at} are null. */
+    static WorkerSnapshot varied(String name, int run) {
+        return run % 2 == 0
+                ? WorkerTableTests.worker(name, run, "{}", null, 0)
+                : WorkerTableTests.worker(name, run, "[\"\\u0000 it's ?; \\\\ é\"]", null, Long.MAX_VALUE - run);
     }
 
     private void assertDefaultSettings() {

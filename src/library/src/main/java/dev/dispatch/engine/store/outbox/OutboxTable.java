@@ -90,7 +90,8 @@ public final class OutboxTable {
             PostgresqlDialect.addWithoutScan(
                     pipeline,
                     DELETE_ARRAYS,
-                    PostgresqlDialect.arrays(List.of("int8", "int8", "text", "text"), new ArrayList<>(keys)));
+                    PostgresqlDialect.arrays(List.of("int8", "int8", "text", "text"), new ArrayList<>(keys)),
+                    count -> {});
         } else {
             // One by one: for a list of ids, MySQL may scan the table, and wait for the rows of open transactions
             pipeline.jdbc()
