@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The work of the transport on one partition thread. A run handles the queued work, and then sends the results in {@linkplain Batch batches}.
  * A run ends early when its time is up or its {@link SendBuffer} is full. The next run takes the rest.
+ * The batches that arrive before a run share that run, so their results share packets.
  *
  * <p>A run never ends with unsent replays. Hazelcast copies and compares replicas on the same thread, and its messages must not overtake them.
  */
@@ -104,11 +105,22 @@ final class Lane implements PartitionSpecificRunnable {
         }
         try {
             for (Frame frame : frames) {
-                handle(member, frame);
+                // Hazelcast's migrations would overtake a queued replay. A response only waits for the flush
+                if (frame instanceof Frame.Replay || frame instanceof Frame.Response) {
+                    handle(member, frame);
+                } else {
+                    // Requests and tasks keep their order, and do not run once their sender has left
+                    queued.add(() -> {
+                        if (node.getClusterService().getMember(member.getUuid()) != null) {
+                            handle(member, frame);
+                        }
+                    });
+                }
             }
-            runQueued();
-        } finally {
-            out.flush();
+            queue(() -> {}); // a run must follow, even if it only flushes
+        } catch (OutOfMemoryError e) {
+            out.flush(); // because no run may follow
+            throw e;
         }
     }
 

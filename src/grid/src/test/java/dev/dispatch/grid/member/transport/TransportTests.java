@@ -10,13 +10,18 @@ import com.hazelcast.config.MapConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.IndeterminateOperationStateException;
+import com.hazelcast.instance.impl.Node;
+import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.map.EntryProcessor;
+import com.hazelcast.spi.impl.PartitionSpecificRunnable;
 import dev.dispatch.grid.member.CompactType;
 import dev.dispatch.grid.member.HazelcastInternals;
 import dev.dispatch.grid.member.LoopbackMembers;
+import dev.dispatch.grid.member.PeerMessage;
 import dev.dispatch.grid.member.RecordCodec;
 import dev.dispatch.testing.Slow;
 import java.time.Duration;
+import java.util.AbstractList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +30,9 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -222,6 +229,158 @@ class TransportTests {
         }
     }
 
+    @Test
+    void requestsOfSeveralBatchesWaitForTheNextRun() {
+        int key = keyOf(caller);
+
+        CompletableFuture<String> beforeRun = onThreadOf(key, () -> {
+            receive(key, request(key, "first"));
+            receive(key, request(key, "second"));
+            return localText(key);
+        });
+
+        assertThat(beforeRun.join()).isEmpty();
+        await().until(() -> text(key).equals("first second"));
+    }
+
+    @Test
+    void replayRunsBeforeTheNextOperationOfItsThread() {
+        int key = keyOf(other);
+        Frame replay = new Frame.Replay(
+                Frame.UNCONFIRMED,
+                other.getCluster().getLocalMember().getUuid(),
+                entry(key),
+                1,
+                new long[] {1, 0, 0, 0, 0, 0},
+                serialize(new Append("replayed", true)));
+
+        CompletableFuture<String> beforeRun = onThreadOf(key, () -> {
+            receive(key, request(key, "refused"), replay);
+            return localText(key);
+        });
+
+        assertThat(beforeRun.join()).isEqualTo("replayed");
+    }
+
+    @Test
+    void taskKeepsItsPlaceAmongTheRequestsOfItsSender() {
+        int key = keyOf(caller);
+        CompletableFuture<String> seenByTask = new CompletableFuture<>();
+        PeerMessage.receive(caller, Append.class, body -> seenByTask.complete(localText(key)));
+        Frame task = new Frame.Task(serialize(new PeerMessage(new Append("task", false))));
+
+        onThreadOf(key, () -> {
+                    receive(key, request(key, "before"), task, request(key, "after"));
+                    return "";
+                })
+                .join();
+
+        await().until(seenByTask::isDone);
+        assertThat(seenByTask.join()).isEqualTo("before");
+    }
+
+    @Test
+    void waitingRequestIsDroppedWhenItsSenderLeaves() {
+        int key = keyOf(caller);
+        CompletableFuture<String> received = new CompletableFuture<>();
+        CompletableFuture<String> mayRun = new CompletableFuture<>();
+        var unused = onThreadOf(key, () -> {
+            receive(key, request(key, "orphan"));
+            received.complete("");
+            return mayRun.join();
+        });
+        try {
+            await().until(received::isDone);
+            other.getLifecycleService().terminate();
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> caller.getCluster().getMembers().size() == 1);
+        } finally {
+            mayRun.complete("");
+        }
+
+        assertThat(append(key, "next").join()).isEqualTo("next");
+    }
+
+    @Test
+    void batchIsAnsweredInOrderThoughEachAnswerFillsTheSendBuffer() {
+        int key = keyOf(other);
+        String large = append(key, "x".repeat(40_000)).join();
+
+        List<CompletableFuture<String>> calls = BatchScope.call(
+                () -> Stream.of("a", "b", "c").map(word -> append(key, word)).toList());
+
+        assertThat(calls).map(call -> call.join().substring(large.length())).containsExactly(" a", " a b", " a b c");
+    }
+
+    @Test
+    void responseIsDeliveredIfMemoryRunsOutLaterInItsBatch() {
+        Node node = HazelcastInternals.node(caller);
+        Invocations invocations = new Invocations(node.getThisUuid());
+        Invocation call = new Invocation(
+                node, entry(keyOf(other)), entry -> "", other.getCluster().getLocalMember(), 0);
+        Frame response = new Frame.Response(invocations.add(call), Frame.Status.ANSWERED, 0, "done");
+        List<Frame> frames = new AbstractList<>() {
+            @Override
+            public Frame get(int index) {
+                if (index > 0) {
+                    throw new OutOfMemoryError("simulated");
+                }
+                return response;
+            }
+
+            @Override
+            public int size() {
+                return 2;
+            }
+        };
+
+        assertThatThrownBy(() -> new Lane(node, 0, invocations)
+                        .receive(other.getCluster().getLocalMember().getAddress(), frames))
+                .isInstanceOf(OutOfMemoryError.class);
+
+        assertThat(call.result).isCompletedWithValue("done");
+    }
+
+    /** Runs code on the caller's partition thread for a key. No run of the lane can begin meanwhile. */
+    private CompletableFuture<String> onThreadOf(int key, Supplier<String> code) {
+        int partition = entry(key).partition();
+        Executor thread = task -> HazelcastInternals.node(caller)
+                .getNodeEngine()
+                .getOperationService()
+                .execute(new PartitionSpecificRunnable() {
+                    @Override
+                    public int getPartitionId() {
+                        return partition;
+                    }
+
+                    @Override
+                    public void run() {
+                        task.run();
+                    }
+                });
+        return CompletableFuture.supplyAsync(code, thread);
+    }
+
+    /** Passes the caller a batch from the other member. Must run on the thread of the key. */
+    private void receive(int key, Frame... frames) {
+        Transport.of(caller)
+                .lane(entry(key).partition())
+                .receive(other.getCluster().getLocalMember().getAddress(), List.of(frames));
+    }
+
+    /** The text in the caller's replica. Must run on the thread of the key. */
+    private String localText(int key) {
+        return Objects.toString(new Replica(HazelcastInternals.node(caller), entry(key)).getValue(), "");
+    }
+
+    private Frame request(int key, String word) {
+        return new Frame.Request(Frame.UNCONFIRMED, entry(key), serialize(new Append(word, false)));
+    }
+
+    private Data serialize(Object value) {
+        return HazelcastInternals.node(caller).getSerializationService().toData(value);
+    }
+
     private static void assertMissedByBackup(CompletableFuture<String> call) {
         assertThatThrownBy(call::join)
                 .cause()
@@ -270,7 +429,7 @@ class TransportTests {
         Config config = members.config(Map.of("dispatch.cluster.failure-detection", "30s"))
                 .setProperty("hazelcast.operation.thread.count", "" + threads)
                 .addMapConfig(new MapConfig(MAP).setInMemoryFormat(InMemoryFormat.OBJECT));
-        CompactType.register(config, List.of(RecordCodec.recordType("test.append", Append.class)));
+        CompactType.register(config, List.of(RecordCodec.recordType("test.append", Append.class), PeerMessage.TYPE));
         Transport.configure(config);
         HazelcastInstance member = members.start(config);
         CompactType.replicateSchemas(member);
