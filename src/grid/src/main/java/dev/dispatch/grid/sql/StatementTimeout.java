@@ -23,7 +23,9 @@ final class StatementTimeout {
     private static final int LEAD_MILLIS = 1_000;
 
     /** One periodic check serves all statements. A timer for each would wake a thread for each. */
-    private static final Alarm NEXT_CHECK = new Alarm(100, StatementTimeout::cancelLate);
+    private static final long CHECK_MILLIS = 100;
+
+    private static final Alarm NEXT_CHECK = new Alarm(StatementTimeout::cancelLate);
 
     /** The statements that are running. A statement has timed out if the periodic check removes it before its own thread does. */
     private static final Map<StatementTimeout, Running> RUNNING = new ConcurrentHashMap<>();
@@ -56,7 +58,7 @@ final class StatementTimeout {
             return execution.run();
         }
         RUNNING.put(this, new Running(statement, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis)));
-        NEXT_CHECK.set();
+        NEXT_CHECK.set(CHECK_MILLIS);
         try {
             Object result = execution.run();
             if (RUNNING.remove(this) != null) {
@@ -79,7 +81,7 @@ final class StatementTimeout {
 
     private static void cancelLate() {
         RUNNING.forEach((timeout, running) -> {
-            NEXT_CHECK.set(); // the checks end when no statement runs
+            NEXT_CHECK.set(CHECK_MILLIS); // the checks end when no statement runs
             if (System.nanoTime() - running.deadlineNanos() >= 0 && RUNNING.remove(timeout, running)) {
                 Thread thread = new Thread(() -> timeout.cancel(running.statement()), "worker-store-cancel");
                 thread.setDaemon(true);

@@ -79,7 +79,8 @@ public class KindClient<S> implements OutboxRelay.Kind {
         workers.watches.onAdd = new WatchPoller(kind.name(), workers.watches, client)::start;
         pager = new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS);
         store.map(WorkerStore::outbox)
-                .ifPresent(outbox -> workers.onCommit.useOutbox(new OutboxWriter(outbox, client.rosters())));
+                .ifPresent(outbox ->
+                        workers.onCommit.useOutbox(new OutboxWriter(outbox, client.rosters(), client.nanoTime())));
         workers.callers.set(new CallerLimit(
                 kind.name(),
                 shared.gates(),

@@ -84,6 +84,11 @@ public class BatchingRosters extends Rosters {
         transport.tell(target, body);
     }
 
+    /** See {@link Transport#lagNanos}. */
+    public long lagNanos() {
+        return transport.lagNanos();
+    }
+
     /** The members with a replica of a roster. A local read. */
     List<UUID> holders(int key, int replicas) {
         return transport.holders(Objects.requireNonNull(entries.get(key)), replicas);

@@ -12,7 +12,7 @@ final class Invocations {
 
     private final Map<Long, Invocation> open = new ConcurrentHashMap<>();
     private final AtomicLong lastId;
-    private final Alarm nextCheck = new Alarm(CHECK_MILLIS, this::failHopeless);
+    private final Alarm nextCheck = new Alarm(this::failHopeless);
 
     /** The ids derive from the member, so a response to an earlier process at the same address matches none. */
     Invocations(UUID member) {
@@ -23,7 +23,7 @@ final class Invocations {
     long add(Invocation invocation) {
         long id = lastId.incrementAndGet();
         open.put(id, invocation);
-        nextCheck.set();
+        nextCheck.set(CHECK_MILLIS);
         return id;
     }
 
@@ -36,7 +36,7 @@ final class Invocations {
 
     private void failHopeless() {
         open.forEach((id, invocation) -> {
-            nextCheck.set(); // the checks end when no invocation is open
+            nextCheck.set(CHECK_MILLIS); // the checks end when no invocation is open
             RuntimeException failure = invocation.findFailure();
             if (failure != null && open.remove(id) != null) {
                 invocation.fail(failure);

@@ -29,14 +29,18 @@ final class Lane implements PartitionSpecificRunnable {
     /** The longest wait of a {@link Deferrable} processor. */
     private static final long MAX_DEFERRAL_MILLIS = 100;
 
+    private static final int AVERAGED_RUNS = 8;
+
     private final Node node;
     private final int index;
     private final SendBuffer out;
     private final Queue<Runnable> queued = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final Queue<Runnable> deferred = new ConcurrentLinkedQueue<>();
-    private final Alarm endOfDeferral = new Alarm(MAX_DEFERRAL_MILLIS, this::releaseDeferred);
+    private final Alarm endOfDeferral = new Alarm(this::releaseDeferred);
     private final Replicas replicas;
+    private volatile long scheduledAt;
+    private volatile long lagNanos;
 
     Lane(Node node, int index, Invocations invocations) {
         this.node = node;
@@ -72,6 +76,7 @@ final class Lane implements PartitionSpecificRunnable {
 
     void schedule() {
         if (!queued.isEmpty() && !isScheduled.getAndSet(true)) {
+            scheduledAt = System.nanoTime();
             try {
                 node.getNodeEngine().getOperationService().execute(this);
             } catch (OutOfMemoryError e) {
@@ -91,10 +96,20 @@ final class Lane implements PartitionSpecificRunnable {
         try {
             runQueued();
         } finally {
+            long average = lagNanos;
+            lagNanos = average + (System.nanoTime() - scheduledAt - average) / AVERAGED_RUNS;
             isScheduled.set(false);
-            schedule();
-            out.flush();
+            try {
+                schedule();
+            } finally {
+                out.flush();
+            }
         }
+    }
+
+    /** See {@link Transport#lagNanos}. */
+    long lagNanos() {
+        return lagNanos;
     }
 
     /** Handles a batch from another member. */
@@ -105,16 +120,15 @@ final class Lane implements PartitionSpecificRunnable {
         }
         try {
             for (Frame frame : frames) {
-                // Hazelcast's migrations would overtake a queued replay. A response only waits for the flush
-                if (frame instanceof Frame.Replay || frame instanceof Frame.Response) {
-                    handle(member, frame);
-                } else {
-                    // Requests and tasks keep their order, and do not run once their sender has left
+                if (frame instanceof Frame.Request) {
                     queued.add(() -> {
-                        if (node.getClusterService().getMember(member.getUuid()) != null) {
+                        if (node.getClusterService().getMember(member.getUuid())
+                                != null) { // it may have left meanwhile
                             handle(member, frame);
                         }
                     });
+                } else {
+                    handle(member, frame); // at once, because Hazelcast's migrations would overtake a queued replay
                 }
             }
             queue(() -> {}); // a run must follow, even if it only flushes
@@ -171,7 +185,7 @@ final class Lane implements PartitionSpecificRunnable {
         }
         deferred.add(work);
         deferrable.requestSuccessor(entry.key()); // only now, or the successor could overtake it
-        endOfDeferral.set();
+        endOfDeferral.set(MAX_DEFERRAL_MILLIS);
         return true;
     }
 

@@ -133,6 +133,11 @@ public final class Transport {
         }
     }
 
+    /** How long a message of {@link #tell} has recently waited for the partition thread that sends it, as a moving average. */
+    public long lagNanos() {
+        return lane(0).lagNanos();
+    }
+
     /** The ids of the members that have a replica of an entry, among so many replicas. */
     public List<UUID> holders(EntryId entry, int replicas) {
         return IntStream.range(0, replicas)

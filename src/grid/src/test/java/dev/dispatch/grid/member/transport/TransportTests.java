@@ -263,20 +263,20 @@ class TransportTests {
     }
 
     @Test
-    void taskKeepsItsPlaceAmongTheRequestsOfItsSender() {
+    void taskDoesNotWaitForTheNextRun() {
         int key = keyOf(caller);
         CompletableFuture<String> seenByTask = new CompletableFuture<>();
         PeerMessage.receive(caller, Append.class, body -> seenByTask.complete(localText(key)));
         Frame task = new Frame.Task(serialize(new PeerMessage(new Append("task", false))));
 
         onThreadOf(key, () -> {
-                    receive(key, request(key, "before"), task, request(key, "after"));
+                    receive(key, request(key, "before"), task);
                     return "";
                 })
                 .join();
 
         await().until(seenByTask::isDone);
-        assertThat(seenByTask.join()).isEqualTo("before");
+        assertThat(seenByTask.join()).isEmpty();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store.outbox;
 
+import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.worker.Workers;
 import java.util.ArrayList;
@@ -21,11 +22,12 @@ final class AfterCommitActions implements TransactionSynchronization {
     private final List<Runnable> actions = new ArrayList<>();
 
     /** The workers for which the transaction has written rows. A savepoint removes none, because a needless wake-up call does no harm. */
-    private final Map<RelayNotifier, Set<WorkerId>> written = new HashMap<>();
+    private final Map<WakeUpBatcher, Set<WorkerId>> written = new HashMap<>();
 
     /** The number of actions at each savepoint. */
     private final Map<Object, Integer> savepoints = new HashMap<>();
 
+    private boolean onlyEnlists = true;
     private boolean hasSeenCommitBegin;
 
     static AfterCommitActions ofCurrentTransaction() {
@@ -43,9 +45,10 @@ final class AfterCommitActions implements TransactionSynchronization {
         actions.add(action);
     }
 
-    /** Wakes the owner of a worker after the commit. */
-    void wake(RelayNotifier owners, WorkerId worker) {
-        written.computeIfAbsent(owners, first -> new HashSet<>()).add(worker);
+    /** Wakes the owner of a row's worker after the commit. */
+    void wake(WakeUpBatcher owners, OutboxRow row) {
+        written.computeIfAbsent(owners, first -> new HashSet<>()).add(row.workerId());
+        onlyEnlists &= row.operation() == OutboxRow.Operation.ENLIST;
     }
 
     /** Runs before other callbacks, because they may begin transactions or look for the workers. */
@@ -102,7 +105,7 @@ final class AfterCommitActions implements TransactionSynchronization {
                 log.error(
                         "onCommit() was called in afterCommit(), where Spring commits nothing more; the change is lost if the pool has auto-commit off. Use REQUIRES_NEW or a @TransactionalEventListener");
             }
-            written.forEach(RelayNotifier::wake);
+            written.forEach((owners, workers) -> owners.wake(workers, onlyEnlists));
             actions.forEach(Runnable::run);
         }
     }

@@ -3,17 +3,18 @@ package dev.dispatch.engine.store.outbox;
 import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.model.value.OutboxRow;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /** Writes the rows of a kind to the outbox, and wakes the owners of their workers after the commit. Thread-safe. */
 public final class OutboxWriter {
 
     private final OutboxInserter outbox;
-    private final RelayNotifier owners;
+    private final WakeUpBatcher owners;
     private final ListenerRows listenerRows;
 
-    public OutboxWriter(OutboxInserter outbox, BatchingRosters rosters) {
+    public OutboxWriter(OutboxInserter outbox, BatchingRosters rosters, LongSupplier nanoTime) {
         this.outbox = outbox;
-        this.owners = new RelayNotifier(rosters);
+        this.owners = new WakeUpBatcher(new RelayNotifier(rosters)::wake, rosters::lagNanos, nanoTime);
         this.listenerRows = new ListenerRows(outbox);
     }
 
@@ -28,10 +29,10 @@ public final class OutboxWriter {
         }
         if (outbox.boundConnection().hasTransactionEnded()) {
             outbox.addAndCommit(row);
-            owners.wake(Set.of(row.workerId()));
+            owners.wake(Set.of(row.workerId()), row.operation() == OutboxRow.Operation.ENLIST);
         } else {
             outbox.add(row);
-            AfterCommitActions.ofCurrentTransaction().wake(owners, row.workerId());
+            AfterCommitActions.ofCurrentTransaction().wake(owners, row);
         }
         return true;
     }
@@ -43,7 +44,7 @@ public final class OutboxWriter {
             if (outbox.locksStore()) {
                 listenerRows.add(row.name(), outbox.lastId());
             }
-            owners.wake(Set.of(row.workerId()));
+            owners.wake(Set.of(row.workerId()), false); // the next call may wait for this row
         }
         return isAdded;
     }

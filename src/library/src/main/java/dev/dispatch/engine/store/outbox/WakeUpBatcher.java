@@ -1,0 +1,82 @@
+package dev.dispatch.engine.store.outbox;
+
+import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.grid.time.Alarm;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Merges the wake-up calls for new workers of one kind while this instance is overloaded. Each call costs its sender, two
+ * partition threads and the owner's relay about as much as a batch does. With one for each commit, they would have no time
+ * left for turns. The rows are safe in the outbox meanwhile.
+ *
+ * <p>A call waits only if many others would join it, and then for a multiple of the partition thread's lag. So a quiet kind
+ * never waits, and a busy kind hardly waits on an instance that keeps up. Never blocks. Thread-safe.
+ */
+final class WakeUpBatcher {
+    private static final int DELAY_PER_LAG = 8;
+    private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** A smaller batch is not worth the wait. So a kind needs at least 80 commits a second at this instance. */
+    private static final int MIN_COMMITS = 16;
+
+    private static final int AVERAGED_COMMITS = 8;
+
+    private final Consumer<Set<WorkerId>> owners;
+    private final LongSupplier lagNanos;
+    private final LongSupplier nanoTime;
+    private final BlockingQueue<WorkerId> waiting = new LinkedTransferQueue<>();
+    private final Alarm endOfBatch = new Alarm(this::flush);
+
+    // The time between commits, as a moving average. It has no lock, because a lost update hardly changes it
+    private volatile long gapNanos = MAX_DELAY_NANOS;
+    private volatile long committedAt;
+
+    /** {@code owners} is {@link RelayNotifier#wake}. */
+    WakeUpBatcher(Consumer<Set<WorkerId>> owners, LongSupplier lagNanos, LongSupplier nanoTime) {
+        this.owners = owners;
+        this.lagNanos = lagNanos;
+        this.nanoTime = nanoTime;
+        this.committedAt = nanoTime.getAsLong();
+    }
+
+    /**
+     * Wakes the owners of the workers for which one commit has written rows.
+     *
+     * @param onlyEnlists whether all rows are new workers. Other rows never wait, because a message may have a deadline
+     */
+    void wake(Set<WorkerId> workers, boolean onlyEnlists) {
+        long delay = onlyEnlists && workers.size() <= RelayNotifier.MAX_NAMED ? nextDelayNanos() : 0;
+        if (delay == 0) {
+            owners.accept(workers);
+        } else {
+            waiting.addAll(workers);
+            endOfBatch.set(TimeUnit.NANOSECONDS.toMillis(delay));
+        }
+    }
+
+    private long nextDelayNanos() {
+        long now = nanoTime.getAsLong();
+        long average = gapNanos;
+        average += (Math.min(MAX_DELAY_NANOS, Math.abs(now - committedAt)) - average) / AVERAGED_COMMITS;
+        gapNanos = average;
+        committedAt = now;
+        long delay = Math.min(MAX_DELAY_NANOS, DELAY_PER_LAG * lagNanos.getAsLong());
+        return MIN_COMMITS * average < delay ? delay : 0;
+    }
+
+    /** Sends the batch in parts that keep their names. Otherwise its workers would wait behind any fan-out. */
+    private void flush() {
+        List<WorkerId> batch = new ArrayList<>();
+        waiting.drainTo(batch);
+        for (int from = 0; from < batch.size(); from += RelayNotifier.MAX_NAMED) {
+            owners.accept(Set.copyOf(batch.subList(from, Math.min(batch.size(), from + RelayNotifier.MAX_NAMED))));
+        }
+    }
+}
