@@ -44,7 +44,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     private static final long STANDBY_MILLIS = 250;
     private static final long MAX_BACKOFF_MILLIS = 1_000;
 
-    /** How many workers of wake-up calls can wait for the next step. A pass finds the rows of further workers. */
+    /** How many workers of wake-up calls can wait in each queue for the next step. A pass finds the rows of further workers. */
     private static final int MAX_NAMED = 500;
 
     private final CommitContext context;
@@ -62,8 +62,11 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     private final RosterLoader loader;
     private final ShutdownSave shutdownSave;
     private final RejectionBackoff rejections = new RejectionBackoff();
-    private final BlockingQueue<WorkerId> named = new ArrayBlockingQueue<>(MAX_NAMED);
     private final AtomicBoolean isReviewRequested = new AtomicBoolean();
+
+    // Calls that name one worker have their own queue, so a flood of batches cannot push a message back to the pass
+    private final BlockingQueue<WorkerId> namedAlone = new ArrayBlockingQueue<>(MAX_NAMED);
+    private final BlockingQueue<WorkerId> namedInBatches = new ArrayBlockingQueue<>(MAX_NAMED);
 
     private volatile boolean isPaused;
 
@@ -139,6 +142,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
 
     /** Asks the loop to apply the rows that the outbox has for these workers, or for all workers if none is given. Any thread may call it. */
     public void requestRelay(Collection<WorkerId> workers) {
+        BlockingQueue<WorkerId> named = workers.size() == 1 ? namedAlone : namedInBatches;
         if (workers.isEmpty() || !workers.stream().allMatch(named::offer)) {
             requestReview();
         }
@@ -278,14 +282,22 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         if (isReview && relay.untilPass() == 0) {
             nextReview.shortenTo(relay.continuePass(marks.find(rosters.own(), permit), requests));
         }
-        Set<WorkerId> workers = new HashSet<>();
-        if (named.drainTo(workers) > 0) {
-            Set<RosterId> ids = workers.stream().map(WorkerId::roster).collect(Collectors.toSet());
-            ids.retainAll(rosters.own());
-            nextReview.shortenTo(relay.applyWorkers(workers, marks.find(ids, permit), requests));
-        }
-        if (isReview || !workers.isEmpty()) {
+        boolean hasRelayed = relayNamed(namedAlone, permit);
+        hasRelayed |= relayNamed(namedInBatches, permit);
+        if (isReview || hasRelayed) {
             nextReview.shortenTo(relay.untilPass());
         }
+    }
+
+    /** Returns false if the queue was empty. */
+    private boolean relayNamed(BlockingQueue<WorkerId> named, Permit permit) {
+        Set<WorkerId> workers = new HashSet<>();
+        if (named.drainTo(workers) == 0) {
+            return false;
+        }
+        Set<RosterId> ids = workers.stream().map(WorkerId::roster).collect(Collectors.toSet());
+        ids.retainAll(rosters.own());
+        nextReview.shortenTo(relay.applyWorkers(workers, marks.find(ids, permit), requests));
+        return true;
     }
 }

@@ -6,6 +6,7 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.clearInvocations;
+import static org.mockito.Mockito.inOrder;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.ArgumentCaptor;
+import org.mockito.InOrder;
 import org.springframework.util.ReflectionUtils;
 
 /** Single steps of the loop, with one roster and a model of the database. */
@@ -180,6 +182,21 @@ class CommitLoopTests {
         verify(relay).applyWorkers(eq(workers), eq(Map.of(ROSTER, rows.mark(ROSTER))), any());
         verify(relay, never()).requestPass();
         verify(relay, never()).continuePass(any(), any());
+    }
+
+    @Test
+    void workerOfASingleCommitGoesBeforeBatchesThatOverflow() {
+        review();
+        WorkerId paid = new WorkerId(ROSTER, "Paid");
+        WorkerId placed = new WorkerId(ROSTER, "Placed");
+
+        loop.requestRelay(Collections.nCopies(1_000, placed));
+        loop.requestRelay(List.of(paid));
+        loop.step(false);
+
+        InOrder order = inOrder(relay);
+        order.verify(relay).applyWorkers(eq(Set.of(paid)), any(), any());
+        order.verify(relay).applyWorkers(eq(Set.of(placed)), any(), any());
     }
 
     @Test
