@@ -70,6 +70,10 @@ public final class PostgresqlDialect extends Dialect {
     /** Lets the server keep the plan, because planning takes longer than the query. One array serves any number of keys. */
     @Override
     public void selectByKeys(JdbcTemplate jdbc, String select, String column, String[] keys, RowCallbackHandler onRow) {
+        if (!((StoreJdbcTemplate) jdbc).mayKeepPlans()) {
+            super.selectByKeys(jdbc, select, column, keys, onRow); // the settings would only add a query to plan
+            return;
+        }
         String sql = select + " WHERE " + column + " = ANY (?::text[])" + PostgresqlStatements.KEEP_PLAN;
         // The settings end with the implicit transaction of the query, so a borrowed session stays unchanged.
         // With preferQueryMode=simple they end before the query, but then the server keeps no plan either

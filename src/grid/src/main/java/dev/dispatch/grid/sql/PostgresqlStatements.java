@@ -43,6 +43,11 @@ final class PostgresqlStatements {
         }
     }
 
+    /** False if the driver names no statements, as is the default for {@code dispatch.store.url}. */
+    static boolean keepsPlans(Connection connection) throws SQLException {
+        return connection.unwrap(PGConnection.class).getPrepareThreshold() != 0;
+    }
+
     /** Unlike {@link Statement#cancel}, this does not block the running statement while the server is unreachable. */
     static void cancel(Connection connection) throws SQLException {
         connection.unwrap(PGConnection.class).cancelQuery();

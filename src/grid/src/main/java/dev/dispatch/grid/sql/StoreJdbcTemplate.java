@@ -33,6 +33,7 @@ public final class StoreJdbcTemplate extends JdbcTemplate {
     private final StatementTimeout timeout;
     private final WaitListener waits;
     private final boolean isPostgresql;
+    private final boolean mayKeepPlans;
     private final Deque<Prelude> preludes = new ArrayDeque<>();
 
     public StoreJdbcTemplate(Connection connection, UnaryOperator<String> rewrite, WaitListener waits)
@@ -41,7 +42,13 @@ public final class StoreJdbcTemplate extends JdbcTemplate {
         this.timeout = new StatementTimeout(connection);
         this.waits = waits;
         this.isPostgresql = PostgresqlStatements.appliesTo(connection);
+        this.mayKeepPlans = !isPostgresql || PostgresqlStatements.keepsPlans(connection);
         setDataSource(new SingleConnectionDataSource(new Interceptor(connection, false).as(Connection.class), false));
+    }
+
+    /** False if PostgreSQL is known to plan each statement of this connection anew. */
+    boolean mayKeepPlans() {
+        return mayKeepPlans;
     }
 
     /**
