@@ -3,7 +3,6 @@ package dev.dispatch.grid.sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -163,10 +162,14 @@ public final class PostgresqlDialect extends Dialect {
     public void upsert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
         List<String> types = types(table, rows, "text", "int8");
         if (rows.size() == 1) {
-            // With the casts, each combination of types has its own text. Otherwise the driver would prepare the
-            // statement again whenever a column of text changes to or from null
+            // The driver prepares a statement again if a parameter changes its type, such as to or from null. So each
+            // combination of types has its own text, and all numbers are longs
             String values = "VALUES (?::" + String.join(", ?::", types) + ")";
-            pipeline.add(table.onConflict(values), Arrays.asList(rows.get(0)), count -> {});
+            List<@Nullable Object> row = new ArrayList<>();
+            for (Object value : rows.get(0)) {
+                row.add(widen(value));
+            }
+            pipeline.add(table.onConflict(values), row, count -> {});
         } else {
             pipeline.add(table.onConflict(selectArrays(types)), arrays(types, rows), count -> {});
         }
@@ -207,12 +210,15 @@ public final class PostgresqlDialect extends Dialect {
             @Nullable
             Object[] values = types.get(column).equals("text") ? new String[rows.size()] : new Long[rows.size()];
             for (int row = 0; row < values.length; row++) {
-                Object value = rows.get(row)[column];
-                values[row] = value instanceof Integer number ? Long.valueOf(number) : value;
+                values[row] = widen(rows.get(row)[column]);
             }
             arrays.add(new StatementPipeline.ArrayValue(types.get(column), values));
         }
         return arrays;
+    }
+
+    private static @Nullable Object widen(@Nullable Object value) {
+        return value instanceof Integer number ? Long.valueOf(number) : value;
     }
 
     @Override

@@ -83,11 +83,10 @@ class SessionModeTests {
         assertThat(table.find(SITES, "Stale")).isEmpty();
     }
 
-    /** In even runs, the text {@code exact_state} and the number {@code ended_at} are null. */
+    /** Within four runs, the text {@code exact_state} and the numbers of an ended worker are null in each combination. */
     static WorkerSnapshot varied(String name, int run) {
-        return run % 2 == 0
-                ? WorkerTableTests.worker(name, run, "{}", null, 0)
-                : WorkerTableTests.worker(name, run, "[\"\\u0000 it's ?; \\\\ é\"]", null, Long.MAX_VALUE - run);
+        String state = run % 2 == 0 ? "{}" : "[\"\\u0000 it's ?; \\\\ é\"]";
+        return WorkerTableTests.worker(name, run, state, null, run / 2 % 2 == 0 ? 0 : Long.MAX_VALUE - run);
     }
 
     private void assertDefaultSettings() {
