@@ -70,7 +70,7 @@ final class WorkersCluster {
         return window(length, this::announceWorkload);
     }
 
-    /** Stops the calls after a window, and measures how long the system needs for the one-time workers that it has left. */
+    /** Stops the calls after a window, and measures how long it takes until all enlisted workers have begun. */
     Measurements finishBacklog(Measurements window) {
         long start = System.nanoTime();
         ask(cluster.nodes(), "/pause");

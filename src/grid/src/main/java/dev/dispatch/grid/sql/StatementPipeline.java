@@ -109,7 +109,7 @@ public final class StatementPipeline {
                     statement.setArray(
                             ++index, statement.getConnection().createArrayOf(array.type(), array.elements()));
                 } else if (value == null && joinsStatements) {
-                    // The type that Dialect.types gives a null. Without one, the driver would ask the server for it
+                    // Dialect.types casts a null to int8. For a null without a type, the driver would ask the server
                     statement.setNull(++index, Types.BIGINT);
                 } else {
                     statement.setObject(++index, value);

@@ -22,9 +22,9 @@ final class StatementTimeout {
     /** Time for the request to arrive. A pooler drops it once the connection is closed. */
     private static final int LEAD_MILLIS = 1_000;
 
-    /** One periodic check serves all statements. A timer for each would wake a thread for each. */
     private static final long CHECK_MILLIS = 100;
 
+    /** One periodic check serves all statements. A timer for each would wake a thread for each. */
     private static final Alarm NEXT_CHECK = new Alarm(StatementTimeout::cancelLate);
 
     /** The statements that are running. A statement has timed out if the periodic check removes it before its own thread does. */

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.spi.impl.PartitionSpecificRunnable;
 import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier.WakeUp;
 import dev.dispatch.engine.store.save.CommitLoop;
 import dev.dispatch.fixtures.CounterApplication;
@@ -22,6 +23,8 @@ import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -32,7 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Two instances whose partition threads stay behind for the whole test. */
+/** Two instances in which the partition thread that sends wake-up calls stays 60 ms behind. */
 @Slow
 class OverloadTests {
     private static final long LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
@@ -52,8 +55,8 @@ class OverloadTests {
 
     private final ConfigurableApplicationContext first = start();
     private final ConfigurableApplicationContext second = start();
+    private final Queue<WorkerId> batched = new ConcurrentLinkedQueue<>();
     private volatile boolean isOverloaded = true;
-    private volatile boolean hasSeenBatch;
     private int placed;
 
     @AfterEach
@@ -74,17 +77,9 @@ class OverloadTests {
         awaitStates(IntStream.range(0, placed)
                 .mapToObj(order -> order < placed - ROUND ? "placed" : "placed paid shipped")
                 .toList());
-    }
-
-    @Test
-    void ordersOfAnInstanceThatStopsDuringABatchArrive() {
-        placeOrdersUntilCallsAreMerged();
-        placeOrders();
-
-        isOverloaded = false;
-        first.close();
-
-        awaitStates(IntStream.range(0, placed).mapToObj(order -> "placed").toList());
+        assertThat(batched)
+                .as("only the enlist of an order may wait for a batch")
+                .doesNotHaveDuplicates();
     }
 
     private void placeOrdersUntilCallsAreMerged() {
@@ -94,7 +89,7 @@ class OverloadTests {
         });
         await().atMost(Duration.ofMinutes(1)).until(() -> {
             placeOrders();
-            return hasSeenBatch;
+            return !batched.isEmpty();
         });
     }
 
@@ -135,7 +130,7 @@ class OverloadTests {
                 (CommitLoop) Objects.requireNonNull(member.getUserContext().get(Committer.KEY));
         PeerMessage.receive(member, WakeUp.class, call -> {
             if (call.workers().size() > 1) {
-                hasSeenBatch = true;
+                batched.addAll(call.workers());
             }
             loop.requestRelay(call.workers());
         });

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The work of the transport on one partition thread. A run handles the queued work, and then sends the results in {@linkplain Batch batches}.
  * A run ends early when its time is up or its {@link SendBuffer} is full. The next run takes the rest.
- * The batches that arrive before a run share that run, so their results share packets.
+ * Received requests wait for the next run, so their answers share packets.
  *
  * <p>A run never ends with unsent replays. Hazelcast copies and compares replicas on the same thread, and its messages must not overtake them.
  */

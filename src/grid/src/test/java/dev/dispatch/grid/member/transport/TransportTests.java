@@ -302,7 +302,7 @@ class TransportTests {
     }
 
     @Test
-    void batchIsAnsweredInOrderThoughEachAnswerFillsTheSendBuffer() {
+    void batchRunsInOrderThoughEachAnswerFillsTheSendBuffer() {
         int key = keyOf(other);
         String large = append(key, "x".repeat(40_000)).join();
 

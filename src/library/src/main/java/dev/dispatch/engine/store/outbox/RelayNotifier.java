@@ -19,7 +19,7 @@ public record RelayNotifier(BatchingRosters rosters) {
     /** A wake-up call for the rows of these workers, or of all workers if it names none. */
     public record WakeUp(List<WorkerId> workers) {}
 
-    /** Wakes the owners of the workers for which one commit has written rows. */
+    /** Wakes the owners of workers that have new rows. */
     public void wake(Set<WorkerId> targets) {
         targets.stream()
                 .collect(Collectors.groupingBy(

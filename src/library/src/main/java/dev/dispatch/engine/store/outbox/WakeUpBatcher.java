@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Merges the wake-up calls for new workers of one kind while this instance is overloaded. Each call costs its sender, two
- * partition threads and the owner's relay about as much as a batch does. With one for each commit, they would have no time
- * left for turns. The rows are safe in the outbox meanwhile.
+ * Merges the wake-up calls for new workers of one kind while this instance is overloaded. A call for one worker takes
+ * almost as much processor time as a call for many. So one call for each commit would leave little time for turns. The
+ * rows are safe in the outbox meanwhile.
  *
  * <p>A call waits only if many others would join it, and then for a multiple of the partition thread's lag. So a quiet kind
  * never waits, and a busy kind hardly waits on an instance that keeps up. Never blocks. Thread-safe.
@@ -23,7 +23,7 @@ final class WakeUpBatcher {
     private static final int DELAY_PER_LAG = 8;
     private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** A smaller batch is not worth the wait. So a kind needs at least 80 commits a second at this instance. */
+    /** A smaller batch is not worth the wait. With the longest delay, this means 80 commits a second. */
     private static final int MIN_COMMITS = 16;
 
     private static final int AVERAGED_COMMITS = 8;
@@ -49,7 +49,7 @@ final class WakeUpBatcher {
     /**
      * Wakes the owners of the workers for which one commit has written rows.
      *
-     * @param onlyEnlists whether all rows are new workers. Other rows never wait, because a message may have a deadline
+     * @param onlyEnlists whether the commit only enlists workers. Others never wait, because a message may have a deadline
      */
     void wake(Set<WorkerId> workers, boolean onlyEnlists) {
         long delay = onlyEnlists && workers.size() <= RelayNotifier.MAX_NAMED ? nextDelayNanos() : 0;
@@ -71,7 +71,7 @@ final class WakeUpBatcher {
         return MIN_COMMITS * average < delay ? delay : 0;
     }
 
-    /** Sends the batch in parts that keep their names. Otherwise its workers would wait behind any fan-out. */
+    /** Splits the batch, because a call with too many workers names none, and its rows then wait for a pass. */
     private void flush() {
         List<WorkerId> batch = new ArrayList<>();
         waiting.drainTo(batch);

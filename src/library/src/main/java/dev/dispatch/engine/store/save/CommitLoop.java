@@ -64,7 +64,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     private final RejectionBackoff rejections = new RejectionBackoff();
     private final AtomicBoolean isReviewRequested = new AtomicBoolean();
 
-    // Calls that name one worker have their own queue, so a flood of batches cannot push a message back to the pass
+    // A call that names one worker has its own queue, so batches cannot crowd it out. Most messages come in such calls
     private final BlockingQueue<WorkerId> namedAlone = new ArrayBlockingQueue<>(MAX_NAMED);
     private final BlockingQueue<WorkerId> namedInBatches = new ArrayBlockingQueue<>(MAX_NAMED);
 
