@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * rows are safe in the outbox meanwhile.
  *
  * <p>A call waits only if many others would join it, and then for a multiple of the partition thread's lag. So a quiet kind
- * never waits, and a busy kind hardly waits on an instance that keeps up. Never blocks. Thread-safe.
+ * never waits, and a busy kind waits only briefly if its instance keeps up. Never blocks. Thread-safe.
  */
 final class WakeUpBatcher {
     private static final int DELAY_PER_LAG = 8;
@@ -34,7 +34,7 @@ final class WakeUpBatcher {
     private final BlockingQueue<WorkerId> waiting = new LinkedTransferQueue<>();
     private final Alarm endOfBatch = new Alarm(this::flush);
 
-    // The time between commits, as a moving average. It has no lock, because a lost update hardly changes it
+    // The time between commits, as a moving average. It needs no lock, because a lost update does no harm
     private volatile long gapNanos = MAX_DELAY_NANOS;
     private volatile long committedAt;
 
