@@ -200,6 +200,7 @@
                     <java>
                         <palantirJavaFormat>
                             <version>${palantir-java-format.version}</version>
+                            <formatJavadoc>true</formatJavadoc>
                         </palantirJavaFormat>
                     </java>
                     <formats>

@@ -24,8 +24,8 @@ import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /**
- * Faults of real centers in network namespaces. Half of them hit immortal heroes, half of them mortal ones. Several clusters take the
- * faults from one schedule, as each fault mostly waits.
+ * Faults of real centers in network namespaces. Half of them hit immortal heroes, half of them mortal ones. Several
+ * clusters take the faults from one schedule, as each fault mostly waits.
  */
 final class FaultScenario extends Scenario {
     private static final int CLUSTERS = 3;

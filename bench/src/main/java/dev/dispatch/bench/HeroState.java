@@ -23,8 +23,8 @@ record HeroState(String name, int turns, Instant nextTurnAt, Instant enlistedAt,
     }
 
     /**
-     * Whether each turn counts exactly once: only a turn moves the deadline, by one interval. The first deadline is rounded down by less
-     * than an eighth of an interval.
+     * Whether each turn counts exactly once: only a turn moves the deadline, by one interval. The first deadline is
+     * rounded down by less than an eighth of an interval.
      */
     boolean hasExactTurns() {
         Instant due = enlistedAt.plus(Cluster.TURN_INTERVAL.multipliedBy(turns + 1L));

@@ -24,8 +24,9 @@ import org.apache.hc.core5.http.io.entity.EntityUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests from parallel clients for a time; each client sends its next request when it has the response. Uses blocking
- * threads and Apache HttpClient: the JDK client used so much processor time that centers reached a quarter of the creation rate.
+ * Sends requests from parallel clients for a time; each client sends its next request when it has the response. Uses
+ * blocking threads and Apache HttpClient: the JDK client used so much processor time that centers reached a quarter of
+ * the creation rate.
  */
 final class LoadGenerator {
     private final CloseableHttpClient http;

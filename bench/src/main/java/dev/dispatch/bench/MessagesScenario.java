@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Compares the messages of Dispatch with plain rows. All systems stay up during the run, so that they take turns warm. */
+/**
+ * Compares the messages of Dispatch with plain rows. All systems stay up during the run, so that they take turns warm.
+ */
 final class MessagesScenario extends Scenario {
 
     private static final String DISPATCH = Peer.DISPATCH.toString();

@@ -67,7 +67,10 @@ final class Viewers {
         socket.sendText(headers + "\n\n\0", true).join();
     }
 
-    /** Enlists heroes one after the other, and measures the time from each request to the push at each viewer that decompresses. */
+    /**
+     * Enlists heroes one after the other, and measures the time from each request to the push at each viewer that
+     * decompresses.
+     */
     Measurements measureDelivery(int heroes) {
         micros.reset();
         long missed = 0;

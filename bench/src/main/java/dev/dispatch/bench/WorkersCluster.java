@@ -222,7 +222,10 @@ final class WorkersCluster {
         return CpuUsage.of(cluster, database == null ? 0 : database.cpuSeconds());
     }
 
-    /** Waits until a time of {@link System#nanoTime()}. On a network, measures the round trips from the database to the instances. */
+    /**
+     * Waits until a time of {@link System#nanoTime()}. On a network, measures the round trips from the database to the
+     * instances.
+     */
     private Histogram pingUntil(long end) {
         Histogram micros = new Histogram(3);
         while (workload.roundTripMillis() > 0 && end - System.nanoTime() > PING_INTERVAL.toNanos()) {

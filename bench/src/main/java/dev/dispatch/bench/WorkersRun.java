@@ -26,7 +26,10 @@ record WorkersRun(BenchContext context, Shape shape, List<Workload> workloads, P
     /** Each network has its own subnet, because the kernel removes the interface of the last one only after a while. */
     private static final AtomicInteger subnets = new AtomicInteger();
 
-    /** Returns a cold row of the first workload, a warm row of each, and the row of any deploy. The heap has only one row. */
+    /**
+     * Returns a cold row of the first workload, a warm row of each, and the row of any deploy. The heap has only one
+     * row.
+     */
     List<Row> rows(PeerSystem system) {
         return context.attemptAll(labels(first(), "–"), () -> {
             if (first().roundTripMillis() > 0) {

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code bin/example heroes} in a browser. It runs in a copy of the project, because its build would replace the classes of these tests. */
+/**
+ * {@code bin/example heroes} in a browser. It runs in a copy of the project, because its build would replace the
+ * classes of these tests.
+ */
 @Nightly
 @NeedsBrowser
 class HeroesExampleIT {

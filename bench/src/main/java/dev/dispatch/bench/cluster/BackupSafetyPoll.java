@@ -4,8 +4,8 @@ import java.time.Duration;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Polls a center until all backups are in place. Centers update this state only once a second, so a positive answer counts only
- * if it stays positive for 2.5 s.
+ * Polls a center until all backups are in place. Centers update this state only once a second, so a positive answer
+ * counts only if it stays positive for 2.5 s.
  */
 public final class BackupSafetyPoll {
     private static final Duration INTERVAL = Duration.ofMillis(100);

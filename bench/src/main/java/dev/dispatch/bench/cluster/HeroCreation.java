@@ -17,8 +17,8 @@ public record HeroCreation(long created, long requested, double seconds) {
     private static final int MIN_BATCH = 50;
 
     /**
-     * Creates heroes in batches, paced evenly over at least two turn intervals so that deadlines are spread evenly. Gives up after
-     * five minutes; otherwise waits for two more turn intervals.
+     * Creates heroes in batches, paced evenly over at least two turn intervals so that deadlines are spread evenly.
+     * Gives up after five minutes; otherwise waits for two more turn intervals.
      */
     public static HeroCreation run(Cluster cluster, long heroes) {
         long batch = Math.max(MIN_BATCH, heroes / BATCHES);

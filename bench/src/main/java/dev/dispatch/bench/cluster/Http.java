@@ -95,7 +95,10 @@ public final class Http {
         }
     }
 
-    /** Sends an idempotent request, and repeats it after a 503. With millions of heroes, a center can exceed its own timeout. */
+    /**
+     * Sends an idempotent request, and repeats it after a 503. With millions of heroes, a center can exceed its own
+     * timeout.
+     */
     public String sendWithRetries(HttpRequest request) {
         HttpResponse<String> response = exchange(request);
         for (int attempt = 1; response.statusCode() == 503 && attempt < MAX_ATTEMPTS; attempt++) {

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PostgreSQL with its default settings, from Debian's package {@code postgresql}: a server of its own, with its data in a
- * new folder for each measurement. {@code close()} stops it.
+ * PostgreSQL with its default settings, from Debian's package {@code postgresql}: a server of its own, with its data in
+ * a new folder for each measurement. {@code close()} stops it.
  */
 public final class PostgresqlStore implements HeroStore {
     private static final Path INSTALLED = Path.of("/usr/lib/postgresql");

@@ -94,7 +94,9 @@ final class ProcessMetrics {
         return usedHeapBytes(jcmd(pid, "GC.heap_info"));
     }
 
-    /** The fields of a {@code stat} file from the third on: the second is a name that may contain blanks and brackets. */
+    /**
+     * The fields of a {@code stat} file from the third on: the second is a name that may contain blanks and brackets.
+     */
     static List<String> fieldsAfterName(String stat) {
         return List.of(stat.substring(stat.lastIndexOf(')') + 2).trim().split(" "));
     }

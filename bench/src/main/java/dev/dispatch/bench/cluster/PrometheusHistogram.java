@@ -11,8 +11,8 @@ import java.util.NavigableMap;
 public record PrometheusHistogram(NavigableMap<Double, Double> cumulative) {
 
     /**
-     * The maximum: the hint if it lies in the highest bucket that has values, otherwise the upper bound of that bucket. NaN if
-     * the histogram is empty.
+     * The maximum: the hint if it lies in the highest bucket that has values, otherwise the upper bound of that bucket.
+     * NaN if the histogram is empty.
      *
      * @param hint a known maximum, possibly of another period
      */

@@ -34,7 +34,10 @@ public sealed interface SystemUnderTest permits DispatchCenters, PeerSystem {
      */
     HttpRequest creationRequest(Node node, long from, int count);
 
-    /** A process that runs on the JDK of this one and inherits no settings of Java, Dispatch or DBOS from the environment. */
+    /**
+     * A process that runs on the JDK of this one and inherits no settings of Java, Dispatch or DBOS from the
+     * environment.
+     */
     static ProcessBuilder process(Map<String, String> settings, String... command) {
         ProcessBuilder builder = new ProcessBuilder(command);
         Map<String, String> environment = builder.environment();

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A fault of three centers, or of a fourth one that joins. Only what a cluster with one backup must survive: no center is lost
- * before the backups of the last one are safe.
+ * A fault of three centers, or of a fourth one that joins. Only what a cluster with one backup must survive: no center
+ * is lost before the backups of the last one are safe.
  */
 public enum Fault {
     KILL_ONE("kill one") {
@@ -174,8 +174,8 @@ public enum Fault {
     /**
      * Makes the fault and ends it, except that killed and stopped centers stay away and a joined one stays.
      *
-     * @return when the centers could begin to recover, a time of {@link System#nanoTime()}: when centers were killed, told to stop or started, or
-     *     when they were resumed or reconnected
+     * @return when the centers could begin to recover, a time of {@link System#nanoTime()}: when centers were killed,
+     *     told to stop or started, or when they were resumed or reconnected
      */
     abstract long inflict(FaultyCenters centers, RandomGenerator random) throws IOException;
 

@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Faults of one cluster, one after the other, while clients enlist and terminate heroes at each center. After each fault, once all
- * is whole again, what the clients were told is compared with what the centers show.
+ * Faults of one cluster, one after the other, while clients enlist and terminate heroes at each center. After each
+ * fault, once all is whole again, what the clients were told is compared with what the centers show.
  */
 public final class FaultRun {
     /** The default of {@code DISPATCH_HERO_MAX_WOUND} and {@code DISPATCH_HERO_MAX_RECOVERY}. */
@@ -22,7 +22,8 @@ public final class FaultRun {
     /**
      * What one fault showed.
      *
-     * @param healSeconds from the end of the fault until all running centers were one cluster that accepted changes, and no turn was overdue
+     * @param healSeconds from the end of the fault until all running centers were one cluster that accepted changes,
+     *     and no turn was overdue
      * @param healedLast what was missing until then; empty if nothing was
      * @param answers of the clients' requests, by status; 0 stands for none
      * @param violations of the guarantees, one sentence each

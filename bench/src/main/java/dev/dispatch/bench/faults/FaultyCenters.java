@@ -28,8 +28,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Three centers on hosts of a {@link Network}, and a fourth host for one that joins. {@code close()} kills them. Only the
- * routes may be called by several threads.
+ * Three centers on hosts of a {@link Network}, and a fourth host for one that joins. {@code close()} kills them. Only
+ * the routes may be called by several threads.
  */
 public final class FaultyCenters implements AutoCloseable {
     /** The centers between two faults. */

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares what clients were told with the heroes that centers show, and these with those of the check before. Not thread-safe. */
+/**
+ * Compares what clients were told with the heroes that centers show, and these with those of the check before. Not
+ * thread-safe.
+ */
 final class HeroChecker {
     private final TurnRules rules;
     private Map<String, HeroReading> last = Map.of();

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Enlists and terminates heroes, one request at a time, and keeps what the centers acknowledged. No other client
- * uses its names. Its thread runs from {@code start()} to {@code stop()}; the other methods must not be called meanwhile.
+ * Enlists and terminates heroes, one request at a time, and keeps what the centers acknowledged. No other client uses
+ * its names. Its thread runs from {@code start()} to {@code stop()}; the other methods must not be called meanwhile.
  */
 final class HeroClient {
     /** The first word of all names. */

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests in turn to the centers that were ready at their last probe. A refused connection goes to the next center. A request
- * without an answer or with a 5xx has failed, and is retried once after a second. Thread-safe.
+ * Sends requests in turn to the centers that were ready at their last probe. A refused connection goes to the next
+ * center. A request without an answer or with a 5xx has failed, and is retried once after a second. Thread-safe.
  */
 final class LoadBalancer implements HeroClient.Route, AutoCloseable {
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(500);

@@ -19,7 +19,10 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
-/** Planned changes of one cluster of immortal heroes, one after the other, while clients use it through a {@link LoadBalancer}. */
+/**
+ * Planned changes of one cluster of immortal heroes, one after the other, while clients use it through a
+ * {@link LoadBalancer}.
+ */
 public final class RollingRun implements AutoCloseable {
     /** Each changes a hero, reads it, and pauses. */
     public static final int CLIENTS = 5;
@@ -77,7 +80,10 @@ public final class RollingRun implements AutoCloseable {
                 .toList();
     }
 
-    /** Makes one change under load, and checks the heroes of the clients. After an error, it restarts the center that it has changed. */
+    /**
+     * Makes one change under load, and checks the heroes of the clients. After an error, it restarts the center that it
+     * has changed.
+     */
     public Outcome measure(Runnable change) {
         List<String> losses = new ArrayList<>();
         double seconds = Double.NaN;
@@ -224,8 +230,9 @@ public final class RollingRun implements AutoCloseable {
     }
 
     /**
-     * Returns one sentence for each hero that is lost, or whose turns are not those that were due. Counts all heroes. Replays a tenth of
-     * them, because centers throttle deep pages, and those with the earliest and the latest deadlines.
+     * Returns one sentence for each hero that is lost, or whose turns are not those that were due. Counts all heroes.
+     * Replays a tenth of them, because centers throttle deep pages, and those with the earliest and the latest
+     * deadlines.
      */
     public List<String> checkAll() {
         Node node = cluster.node(0);

@@ -19,7 +19,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Makes the load of one instance on a {@link Bank}, one window at a time, and counts the deposits into each account. */
+/**
+ * Makes the load of one instance on a {@link Bank}, one window at a time, and counts the deposits into each account.
+ */
 final class Callers {
 
     private static final int CALLERS = 32;
@@ -67,7 +69,9 @@ final class Callers {
         return IntStream.range(0, ACCOUNTS).mapToLong(deposits::get).toArray();
     }
 
-    /** Begins work for a time, and returns when that work has ended. Throws if a call fails or returns a wrong state. */
+    /**
+     * Begins work for a time, and returns when that work has ended. Throws if a call fails or returns a wrong state.
+     */
     Outcome run(MessageShape shape, Duration window) {
         long end = System.nanoTime() + window.toNanos();
         return switch (shape) {

@@ -34,7 +34,10 @@ final class DispatchBank implements Bank {
         this.transactions = new TransactionTemplate(new DataSourceTransactionManager(database));
     }
 
-    /** Starts an instance, and returns its kinds by name. The pipelined kind is left out if the build lacks the annotation. */
+    /**
+     * Starts an instance, and returns its kinds by name. The pipelined kind is left out if the build lacks the
+     * annotation.
+     */
     static Map<String, Bank> start(PeerOptions options, DataSource database) {
         ApplicationContext spring = DispatchInstance.run(options, database, false, context -> {
             context.registerBean(MessagesPeer.PLAIN, Accounts.class, Accounts::new);

@@ -20,7 +20,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The process of an instance of {@code bench/run messages}. It has several named {@link Bank}s, which share a warm-up. */
+/**
+ * The process of an instance of {@code bench/run messages}. It has several named {@link Bank}s, which share a warm-up.
+ */
 public final class MessagesPeer implements Callable<Integer>, PeerMember {
 
     public static final String PLAIN = "plain";

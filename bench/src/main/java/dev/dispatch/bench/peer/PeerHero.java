@@ -3,8 +3,8 @@ package dev.dispatch.bench.peer;
 import java.util.random.RandomGenerator;
 
 /**
- * The state of a hero of a peer, and the rules of its turn: those of Dispatch with the default probabilities and a maximum wound
- * of 0, so that no hero falls. Not thread-safe.
+ * The state of a hero of a peer, and the rules of its turn: those of Dispatch with the default probabilities and a
+ * maximum wound of 0, so that no hero falls. Not thread-safe.
  */
 public final class PeerHero {
     private static final int FULL_HEALTH = 100;

@@ -60,7 +60,9 @@ public final class PeerServer {
         return this;
     }
 
-    /** Adds a route that computes a text from the body of the request. An exception becomes a response with status 500. */
+    /**
+     * Adds a route that computes a text from the body of the request. An exception becomes a response with status 500.
+     */
     public PeerServer reply(String path, UnaryOperator<String> function) {
         http.createContext(path, exchange -> {
             String request = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);

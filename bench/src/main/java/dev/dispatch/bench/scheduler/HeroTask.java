@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/** A hero as a task: each run is a turn, after which Hazelcast replicates the state from {@link #save} to the backup. */
+/**
+ * A hero as a task: each run is a turn, after which Hazelcast replicates the state from {@link #save} to the backup.
+ */
 final class HeroTask
         implements Runnable,
                 NamedTask,

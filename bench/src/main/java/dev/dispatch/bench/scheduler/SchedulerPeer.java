@@ -11,7 +11,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** One member of a Hazelcast cluster that runs a scheduled task for each hero. On SIGTERM it migrates its partitions and leaves. */
+/**
+ * One member of a Hazelcast cluster that runs a scheduled task for each hero. On SIGTERM it migrates its partitions and
+ * leaves.
+ */
 @Command(name = "scheduler-peer", mixinStandardHelpOptions = true)
 public final class SchedulerPeer implements Callable<Integer> {
 

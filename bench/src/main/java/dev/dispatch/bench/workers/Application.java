@@ -15,12 +15,17 @@ import org.HdrHistogram.Recorder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The turns and the callers of a {@link Workload} at one instance, which are the same for every system. Thread-safe. */
+/**
+ * The turns and the callers of a {@link Workload} at one instance, which are the same for every system. Thread-safe.
+ */
 final class Application {
 
     private static final Logger log = LoggerFactory.getLogger(Application.class);
 
-    /** How far the callers of an instance may be ahead of its turns. Otherwise a cheap call would take the cores from the turns. */
+    /**
+     * How far the callers of an instance may be ahead of its turns. Otherwise a cheap call would take the cores from
+     * the turns.
+     */
     private static final int MAX_AHEAD = 3_000;
 
     private final Recorder lateness = Figures.newRecorder();

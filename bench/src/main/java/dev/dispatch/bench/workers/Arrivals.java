@@ -6,8 +6,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The times at which calls are due. They do not depend on how long earlier calls took, so a system that stalls cannot reduce its load.
- * The gaps are random, so that calls do not fall in step with a poll. Thread-safe.
+ * The times at which calls are due. They do not depend on how long earlier calls took, so a system that stalls cannot
+ * reduce its load. The gaps are random, so that calls do not fall in step with a poll. Thread-safe.
  */
 final class Arrivals {
 

@@ -15,7 +15,9 @@ import java.util.concurrent.ArrayBlockingQueue;
 
 /** A worker that calls the {@link SlowServer} in each turn, over blocking keep-alive sockets from a pool. */
 final class CallingWorker implements Worker<Device> {
-    /** More than the turns that share a deadline at an instance. Without a limit, the pools would keep their peak size. */
+    /**
+     * More than the turns that share a deadline at an instance. Without a limit, the pools would keep their peak size.
+     */
     private static final int MAX_IDLE = 2_000;
 
     private static final int MAX_RESPONSE = 128;

@@ -7,8 +7,8 @@ import dev.dbos.transact.workflow.Workflow;
 import javax.sql.DataSource;
 
 /**
- * An instance of DBOS, for workers with one turn. A worker is a workflow without steps that starts at the calling instance. That takes the fewest
- * writes: a queue would add one, and so would a step.
+ * An instance of DBOS, for workers with one turn. A worker is a workflow without steps that starts at the calling
+ * instance. That takes the fewest writes: a queue would add one, and so would a step.
  */
 final class DbosSystem implements WorkerSystem {
 

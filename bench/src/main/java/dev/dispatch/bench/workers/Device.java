@@ -9,7 +9,8 @@ import java.time.temporal.ChronoUnit;
  * The state of a worker.
  *
  * @param answer of the server to the last turn, for a {@link CallingWorker}; otherwise 0
- * @param dueMicros when the application wants the next turn, since 1970. Lateness counts from here, so a system cannot hide it by rounding
+ * @param dueMicros when the application wants the next turn, since 1970. Lateness counts from here, so a system cannot
+ *     hide it by rounding
  */
 public record Device(String address, long answer, long checks, long dueMicros) implements Serializable {
 

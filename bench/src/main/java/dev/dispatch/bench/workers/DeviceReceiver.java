@@ -12,7 +12,10 @@ import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.time.Instant;
 
-/** The worker of the workloads with messages. Other workloads do not load this class, so they run with builds that have no messages. */
+/**
+ * The worker of the workloads with messages. Other workloads do not load this class, so they run with builds that have
+ * no messages.
+ */
 record DeviceReceiver(Application application) implements Receiver<Device, DeviceReceiver.Check> {
 
     private static final Duration BACKOFF = Duration.ofMillis(200);

@@ -62,7 +62,10 @@ public final class DispatchInstance {
                 .collect(Collectors.joining(","));
     }
 
-    /** Whether all instances have joined, and migrations and backups are done. The API of Dispatch does not show the latter. */
+    /**
+     * Whether all instances have joined, and migrations and backups are done. The API of Dispatch does not show the
+     * latter.
+     */
     public static boolean isReady(int instances) {
         return Hazelcast.getAllHazelcastInstances().stream()
                 .anyMatch(member -> countDataMembers(member) == instances

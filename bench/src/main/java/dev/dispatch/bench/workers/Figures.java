@@ -8,7 +8,8 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * What instances have measured since they were last asked. Histograms are in microseconds, with three significant digits.
+ * What instances have measured since they were last asked. Histograms are in microseconds, with three significant
+ * digits.
  *
  * @param lateness of each turn
  * @param calls the duration of each successful call
@@ -19,7 +20,10 @@ public record Figures(Histogram lateness, Histogram calls, long failedCalls, lon
 
     private static final int DIGITS = 3;
 
-    /** Has a fixed range. A recorder that grows while several threads use it can give a histogram that {@link #decode} cannot read. */
+    /**
+     * Has a fixed range. A recorder that grows while several threads use it can give a histogram that {@link #decode}
+     * cannot read.
+     */
     static Recorder newRecorder() {
         return new Recorder(TimeUnit.DAYS.toMicros(1), DIGITS);
     }

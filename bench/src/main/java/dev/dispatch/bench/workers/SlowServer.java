@@ -23,8 +23,8 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP server on loopback that answers each {@link CallingWorker} after a second. It reports all attempts to a {@link TurnChecker}.
- * One thread serves all connections.
+ * An HTTP server on loopback that answers each {@link CallingWorker} after a second. It reports all attempts to a
+ * {@link TurnChecker}. One thread serves all connections.
  */
 public final class SlowServer implements AutoCloseable {
     public static final Duration DELAY = Duration.ofSeconds(1);
@@ -65,7 +65,9 @@ public final class SlowServer implements AutoCloseable {
 
     private record Waiting(Connection connection, TurnChecker.Call call, long answerAt) {}
 
-    /** Starts the server with a port for each instance: each port has its own accept backlog and range of client ports. */
+    /**
+     * Starts the server with a port for each instance: each port has its own accept backlog and range of client ports.
+     */
     public SlowServer(TurnChecker checker, int instances) {
         this.checker = checker;
         try {

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
- * Checks each attempt against the one before it of the same worker, and measures the attempts. Times are those of {@link
- * System#nanoTime()}. Thread-safe.
+ * Checks each attempt against the one before it of the same worker, and measures the attempts. Times are those of
+ * {@link System#nanoTime()}. Thread-safe.
  */
 public final class TurnChecker {
     private static final int EXAMPLES_PER_KIND = 2;

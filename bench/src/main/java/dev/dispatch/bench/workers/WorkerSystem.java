@@ -11,7 +11,9 @@ interface WorkerSystem {
         return true;
     }
 
-    /** Has SIGTERM stop this instance gracefully, and then run an action. Only for systems that are measured with stops. */
+    /**
+     * Has SIGTERM stop this instance gracefully, and then run an action. Only for systems that are measured with stops.
+     */
     default void stopOnExit(Runnable afterwards) {}
 
     /** The same instance, with the workers of the {@linkplain Workload#secondKind second kind}. */

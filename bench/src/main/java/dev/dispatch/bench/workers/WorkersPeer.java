@@ -16,7 +16,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The process of an instance that runs a {@link Workload}. The benchmark steers it by {@code /start}, {@code /hurry}, {@code /pause}, {@code /settle} and {@code /figures}. */
+/**
+ * The process of an instance that runs a {@link Workload}. The benchmark steers it by {@code /start}, {@code /hurry},
+ * {@code /pause}, {@code /settle} and {@code /figures}.
+ */
 public final class WorkersPeer implements Callable<Integer> {
 
     /** The threads for turns of db-scheduler. */
@@ -80,7 +83,9 @@ public final class WorkersPeer implements Callable<Integer> {
         System.out.println(LAST_FIGURES + application.takeFigures().encode());
     }
 
-    /** Reads what an instance has measured between the last request for its figures and the end of its graceful stop. */
+    /**
+     * Reads what an instance has measured between the last request for its figures and the end of its graceful stop.
+     */
     public static Figures lastFigures(String output) {
         return output.lines()
                 .filter(line -> line.startsWith(LAST_FIGURES))

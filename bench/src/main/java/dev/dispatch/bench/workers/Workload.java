@@ -110,7 +110,10 @@ public record Workload(
         return calls == Calls.SEND || calls == Calls.CALL;
     }
 
-    /** Whether callers must wait for the turns at their own instance. With few workers, full mailboxes slow the callers down instead. */
+    /**
+     * Whether callers must wait for the turns at their own instance. With few workers, full mailboxes slow the callers
+     * down instead.
+     */
     boolean needsBackpressure() {
         return pace == Pace.ONCE || (calls == Calls.SEND && workers >= SPREAD_WORKERS);
     }

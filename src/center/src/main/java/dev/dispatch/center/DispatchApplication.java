@@ -43,8 +43,8 @@ public class DispatchApplication {
     }
 
     /**
-     * All texts are English, and programs read most of them, so numbers must not follow the language of the machine. Variables named
-     * DEBUG and TRACE are usually meant for other programs; with Spring Boot they would flood the log.
+     * All texts are English, and programs read most of them, so numbers must not follow the language of the machine.
+     * Variables named DEBUG and TRACE are usually meant for other programs; with Spring Boot they would flood the log.
      */
     private static void ignoreSettingsOfOtherPrograms() {
         Locale.setDefault(Locale.ENGLISH);

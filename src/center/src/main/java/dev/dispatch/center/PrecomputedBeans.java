@@ -9,8 +9,9 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a start may use the bean definitions that Spring AOT computed at build time, which saves processor time. They
- * are valid only for default settings of Spring Boot. Otherwise the center computes its bean definitions at the start.
+ * Decides whether a start may use the bean definitions that Spring AOT computed at build time, which saves processor
+ * time. They are valid only for default settings of Spring Boot. Otherwise the center computes its bean definitions at
+ * the start.
  */
 final class PrecomputedBeans {
     private static final String ENABLED = "spring.aot.enabled";
@@ -39,7 +40,10 @@ final class PrecomputedBeans {
         return SPRING_SETTINGS.stream().anyMatch(name::startsWith) && !name.startsWith(ENABLED);
     }
 
-    /** Whether Spring Boot would find a file with settings in this folder, its folder {@code config}, or a folder in that one. */
+    /**
+     * Whether Spring Boot would find a file with settings in this folder, its folder {@code config}, or a folder in
+     * that one.
+     */
     static boolean hasConfigFile(Path folder) {
         try (Stream<Path> here = Files.list(folder.toAbsolutePath());
                 Stream<Path> config = Files.isDirectory(folder.resolve("config"))

@@ -7,10 +7,11 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Closes the context when the process is told to stop, but only after the start has ended. A start notices the stop, and ends early.
+ * Closes the context when the process is told to stop, but only after the start has ended. A start notices the stop,
+ * and ends early.
  *
- * <p>This hook replaces that of Spring Boot, which interrupts the starting thread whenever that thread waits. Hazelcast logs such an
- * interrupt as an error, and abandons its graceful shutdown.
+ * <p>This hook replaces that of Spring Boot, which interrupts the starting thread whenever that thread waits. Hazelcast
+ * logs such an interrupt as an error, and abandons its graceful shutdown.
  */
 final class ShutdownHook {
 

@@ -11,8 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * Does for standard error what {@link UnreadLog} does for the log. Libraries and the JDK write there during a shutdown, which would
- * otherwise wait for a reader forever. While somebody reads, each write is complete when it returns, so an exit loses nothing.
+ * Does for standard error what {@link UnreadLog} does for the log. Libraries and the JDK write there during a shutdown,
+ * which would otherwise wait for a reader forever. While somebody reads, each write is complete when it returns, so an
+ * exit loses nothing.
  */
 final class UnreadErrors extends OutputStream {
     private static final int KEPT_WRITES = 1_000;

@@ -10,8 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a center going while nobody reads its log, for example after Ctrl-S in its terminal. Otherwise each thread that logs would wait for
- * a reader. Entries are kept until there is one; if there are too many, further ones are dropped and counted.
+ * Keeps a center going while nobody reads its log, for example after Ctrl-S in its terminal. Otherwise each thread that
+ * logs would wait for a reader. Entries are kept until there is one; if there are too many, further ones are dropped
+ * and counted.
  */
 public final class UnreadLog extends AsyncAppender {
     private static final int KEPT_ENTRIES = 1_000;

@@ -4,7 +4,9 @@ import dev.dispatch.registry.RegistryUnavailableException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster or its store cannot confirm a call now. The message says why, and whether the change may have been made. */
+/**
+ * The cluster or its store cannot confirm a call now. The message says why, and whether the change may have been made.
+ */
 @NullMarked
 public class WorkersUnavailableException extends RegistryUnavailableException {
     public WorkersUnavailableException(String message, @Nullable Throwable cause) {

@@ -39,8 +39,9 @@ import org.openqa.selenium.remote.RemoteWebDriver;
 import org.openqa.selenium.support.ui.WebDriverWait;
 
 /**
- * A browser, controlled through its driver. Tests that open one are annotated with {@link NeedsBrowser}. Chromium takes seconds of processor
- * time to start, so a closed one is kept for the next test of the JVM, without what the last test has left in it.
+ * A browser, controlled through its driver. Tests that open one are annotated with {@link NeedsBrowser}. Chromium takes
+ * seconds of processor time to start, so a closed one is kept for the next test of the JVM, without what the last test
+ * has left in it.
  */
 public class Browser implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);

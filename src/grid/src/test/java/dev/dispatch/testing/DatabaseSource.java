@@ -7,8 +7,9 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.params.provider.ArgumentsSource;
 
 /**
- * The arguments of a parameterized test or class that runs on several databases. Each row runs in the {@link Suite} of its database: H2
- * and SQLite are quick, PostgreSQL and MySQL slow, and MariaDB nightly. No row runs in a cheaper suite than that of its test.
+ * The arguments of a parameterized test or class that runs on several databases. Each row runs in the {@link Suite} of
+ * its database: H2 and SQLite are quick, PostgreSQL and MySQL slow, and MariaDB nightly. No row runs in a cheaper suite
+ * than that of its test.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

@@ -8,8 +8,9 @@ import java.util.stream.IntStream;
 /**
  * Finds ports for servers that cannot choose a free one themselves. Thread-safe.
  *
- * <p>A port that is free now could be taken by a test of another JVM a moment later. So each JVM reserves a block of ports for itself, by
- * listening on the first port of that block. All blocks lie below the ports that the system uses for outgoing connections.
+ * <p>A port that is free now could be taken by a test of another JVM a moment later. So each JVM reserves a block of
+ * ports for itself, by listening on the first port of that block. All blocks lie below the ports that the system uses
+ * for outgoing connections.
  */
 public final class FreePorts {
     static final int RANGE = 40;
@@ -31,7 +32,10 @@ public final class FreePorts {
         return OF_THIS_JVM.next();
     }
 
-    /** Returns the next free range, round-robin. A recent range can look free while its server restarts, so that range is reused last. */
+    /**
+     * Returns the next free range, round-robin. A recent range can look free while its server restarts, so that range
+     * is reused last.
+     */
     synchronized int next() {
         for (int tries = 0; tries < RANGES_PER_BLOCK; tries++) {
             int first = reservation.getLocalPort() + 1 + nextRange * RANGE;

@@ -10,9 +10,9 @@ import org.jetbrains.lincheck.Lincheck;
 import org.jetbrains.lincheck.LincheckAssertionError;
 
 /**
- * Checks concurrent code by model checking: Lincheck runs it again and again, each time with another order of the steps of its
- * threads, and reports the order that leads to another result. Tests that use this class are integration tests: each takes 10 to 20 s,
- * and Lincheck changes classes of its JVM.
+ * Checks concurrent code by model checking: Lincheck runs it again and again, each time with another order of the steps
+ * of its threads, and reports the order that leads to another result. Tests that use this class are integration tests:
+ * each takes 10 to 20 s, and Lincheck changes classes of its JVM.
  */
 public final class Interleavings {
     /** The nightly workflow tries more. */
@@ -48,7 +48,9 @@ public final class Interleavings {
         }
     }
 
-    /** Runs each task on a thread of its own, and returns when all have ended. Throws an exception if one of them did. */
+    /**
+     * Runs each task on a thread of its own, and returns when all have ended. Throws an exception if one of them did.
+     */
     public static void runAll(Runnable... tasks) {
         List<Future<?>> results = new ArrayList<>();
         for (Runnable task : tasks) {

@@ -22,8 +22,9 @@ import org.springframework.util.function.ThrowingFunction;
 import org.springframework.util.function.ThrowingSupplier;
 
 /**
- * A real MySQL or MariaDB as a process on loopback, in a temporary folder. The first test that needs one starts it; it ends with the JVM. It
- * has the user and the password of {@link PostgresqlServer}, and the defaults of its maker for character sets and packets.
+ * A real MySQL or MariaDB as a process on loopback, in a temporary folder. The first test that needs one starts it; it
+ * ends with the JVM. It has the user and the password of {@link PostgresqlServer}, and the defaults of its maker for
+ * character sets and packets.
  */
 public final class MysqlServer implements DatabaseServer {
     private static final Path MYSQL = Path.of("/usr/local/lib/mysql/bin/mysqld");
@@ -90,7 +91,10 @@ public final class MysqlServer implements DatabaseServer {
                 MARIADB, launcher, 3306, List.of("--log-bin=binlog", "--binlog-format=ROW", "--server-id=" + id));
     }
 
-    /** Runs statements as the administrator of a MariaDB, also in another network namespace. Returns a line for each row. */
+    /**
+     * Runs statements as the administrator of a MariaDB, also in another network namespace. Returns a line for each
+     * row.
+     */
     public List<String> query(String sql) {
         ProcessBuilder builder = new ProcessBuilder(
                         "mariadb",

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Hosts on one bridge. The bridge and each host have a network namespace of their own, so nothing of the machine changes, and no packet
- * leaves it. Needs root, {@code ip} and {@code iptables}. Not thread-safe.
+ * Hosts on one bridge. The bridge and each host have a network namespace of their own, so nothing of the machine
+ * changes, and no packet leaves it. Needs root, {@code ip} and {@code iptables}. Not thread-safe.
  *
  * <p>The benchmark compiles this class too, so it may use only the JDK.
  */
@@ -59,8 +59,8 @@ public final class Network implements AutoCloseable {
     }
 
     /**
-     * Lets this process reach all hosts, whatever is cut between them. This adds an interface and a route until {@link #close}, so the
-     * process should run in a network namespace of its own.
+     * Lets this process reach all hosts, whatever is cut between them. This adds an interface and a route until
+     * {@link #close}, so the process should run in a network namespace of its own.
      */
     public void connectThisProcess() throws IOException {
         run(bridge, """
@@ -76,10 +76,11 @@ public final class Network implements AutoCloseable {
     }
 
     /**
-     * Lengthens the round trip between any two of some hosts, and between each of them and this process. Call it at most once.
+     * Lengthens the round trip between any two of some hosts, and between each of them and this process. Call it at
+     * most once.
      *
-     * <p>{@code wirefilter} delays by whole milliseconds, so one direction takes the whole delay: packets to a later host of the list, or
-     * to this process, go through a slow router.
+     * <p>{@code wirefilter} delays by whole milliseconds, so one direction takes the whole delay: packets to a later
+     * host of the list, or to this process, go through a slow router.
      */
     public void delay(List<Host> some, int roundTripMillis) throws IOException {
         if (run(bridge, "command -v vde_switch >/dev/null && command -v wirefilter || true")

@@ -17,7 +17,9 @@ import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import org.springframework.util.FileSystemUtils;
 
-/** A real nginx as a process on loopback, in a temporary folder, with a certificate of its own for {@code localhost}. */
+/**
+ * A real nginx as a process on loopback, in a temporary folder, with a certificate of its own for {@code localhost}.
+ */
 public final class Nginx implements AutoCloseable {
     private final Path folder = Files.createTempDirectory("nginx");
     private final int firstPort = FreePorts.first();

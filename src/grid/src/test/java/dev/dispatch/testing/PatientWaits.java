@@ -9,8 +9,8 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Makes all waits of tests patient: other programs may keep the processors busy, and a member that leaves may fail a call that
- * production simply repeats. Registered for all tests as a service.
+ * Makes all waits of tests patient: other programs may keep the processors busy, and a member that leaves may fail a
+ * call that production simply repeats. Registered for all tests as a service.
  */
 public final class PatientWaits implements BeforeAllCallback {
     /** Longest wait for a condition, unless a test says otherwise. */

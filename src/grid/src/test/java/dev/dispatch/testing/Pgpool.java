@@ -10,7 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** Pgpool-II on loopback, before a primary and a standby of its own. The standby gets every read that Pgpool-II may send there. */
+/**
+ * Pgpool-II on loopback, before a primary and a standby of its own. The standby gets every read that Pgpool-II may send
+ * there.
+ */
 public final class Pgpool implements AutoCloseable {
     private static final Path PROGRAM = Path.of("/usr/sbin/pgpool");
 

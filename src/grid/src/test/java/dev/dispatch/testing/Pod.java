@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** A Docker container that is started, probed and stopped as a kubelet would do it. Closing prints its log and removes it. */
+/**
+ * A Docker container that is started, probed and stopped as a kubelet would do it. Closing prints its log and removes
+ * it.
+ */
 public final class Pod implements AutoCloseable {
     private static final String PORT_NAME = "http";
 
@@ -77,7 +80,10 @@ public final class Pod implements AutoCloseable {
         }
     }
 
-    /** Sends SIGTERM, and asserts that the process ends in the grace period. The pause of preStop is skipped, but shortens that period. */
+    /**
+     * Sends SIGTERM, and asserts that the process ends in the grace period. The pause of preStop is skipped, but
+     * shortens that period.
+     */
     public void stop() {
         int seconds = spec.pod.at("terminationGracePeriodSeconds").intValue()
                 - spec.container.at("lifecycle.preStop.sleep.seconds").intValue();

@@ -23,8 +23,8 @@ import org.springframework.util.FileSystemUtils;
 import org.springframework.util.function.ThrowingSupplier;
 
 /**
- * A real PostgreSQL as a process on loopback, from Debian's package {@code postgresql}, in a temporary folder. The first test that
- * needs it starts it; it ends with the JVM.
+ * A real PostgreSQL as a process on loopback, from Debian's package {@code postgresql}, in a temporary folder. The
+ * first test that needs it starts it; it ends with the JVM.
  */
 public final class PostgresqlServer implements DatabaseServer {
     public static final String USER = "dispatch";
@@ -89,8 +89,8 @@ public final class PostgresqlServer implements DatabaseServer {
     }
 
     /**
-     * Starts another server, which accepts only TLS, with a self-signed certificate. Clients must show the same one, except in the
-     * database {@code postgres}.
+     * Starts another server, which accepts only TLS, with a self-signed certificate. Clients must show the same one,
+     * except in the database {@code postgres}.
      */
     public static PostgresqlServer withTls(Path certificate, Path key) throws IOException {
         PostgresqlServer server = separate();
@@ -182,8 +182,8 @@ public final class PostgresqlServer implements DatabaseServer {
     }
 
     /**
-     * Starts PgBouncer in front of a database, from Debian's package {@code pgbouncer}, and returns its URL. Each transaction gets any of
-     * two sessions. Tests are skipped if it is not installed. It ends with the JVM.
+     * Starts PgBouncer in front of a database, from Debian's package {@code pgbouncer}, and returns its URL. Each
+     * transaction gets any of two sessions. Tests are skipped if it is not installed. It ends with the JVM.
      */
     public String pool(String url) throws IOException {
         assumeTrue(Files.exists(POOLER), "needs Debian's package pgbouncer");

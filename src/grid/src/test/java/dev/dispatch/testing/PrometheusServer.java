@@ -21,7 +21,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A real Prometheus as a process on loopback. It scrapes and evaluates once a second. Tests are skipped if it is not installed. */
+/**
+ * A real Prometheus as a process on loopback. It scrapes and evaluates once a second. Tests are skipped if it is not
+ * installed.
+ */
 public final class PrometheusServer implements AutoCloseable {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final Duration LIMIT = Duration.ofMinutes(2);

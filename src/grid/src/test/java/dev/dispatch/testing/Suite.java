@@ -5,20 +5,28 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The three suites, in the order of their cost. Each test belongs to exactly one. The system property {@code suites} selects the suites that
- * run, separated by commas. Without that property all suites run, for example in an IDE.
+ * The three suites, in the order of their cost. Each test belongs to exactly one. The system property {@code suites}
+ * selects the suites that run, separated by commas. Without that property all suites run, for example in an IDE.
  */
 enum Suite {
     /** Needs only a JDK. {@code bin/test} runs this suite. A test belongs here unless it says otherwise. */
     QUICK,
 
-    /** Starts clusters or other programs, or waits for seconds. {@code bin/test --all} runs this suite after the quick suite. */
+    /**
+     * Starts clusters or other programs, or waits for seconds. {@code bin/test --all} runs this suite after the quick
+     * suite.
+     */
     SLOW,
 
-    /** Takes too long for each change, or needs Docker, Firefox, MariaDB or Prometheus. {@code .ci/nightly} runs this suite. */
+    /**
+     * Takes too long for each change, or needs Docker, Firefox, MariaDB or Prometheus. {@code .ci/nightly} runs this
+     * suite.
+     */
     NIGHTLY;
 
-    /** The suite of a test with these tags. An integration test is at least slow, because it needs the packaged jars. */
+    /**
+     * The suite of a test with these tags. An integration test is at least slow, because it needs the packaged jars.
+     */
     static Suite of(Class<?> testClass, Collection<String> tags) {
         Suite least = testClass.getNestHost().getName().endsWith("IT") ? SLOW : QUICK;
         return tags.stream().map(Suite::valueOf).reduce(least, Suite::atLeast);

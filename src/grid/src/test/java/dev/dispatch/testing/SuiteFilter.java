@@ -9,7 +9,10 @@ import org.junit.platform.engine.TestTag;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 
-/** Keeps the tests of each selected {@link Suite}. The other tests do not count as skipped. JUnit finds this filter as a service. */
+/**
+ * Keeps the tests of each selected {@link Suite}. The other tests do not count as skipped. JUnit finds this filter as a
+ * service.
+ */
 public final class SuiteFilter implements PostDiscoveryFilter {
 
     @Override

@@ -41,7 +41,10 @@ public final class TestConventions {
             .orShould()
             .beMetaAnnotatedWith(Nightly.class);
 
-    /** The class chooses its rows without knowing the suites of its methods, so a slow or nightly method would miss some rows. */
+    /**
+     * The class chooses its rows without knowing the suites of its methods, so a slow or nightly method would miss some
+     * rows.
+     */
     @ArchTest
     static final ArchRule methodsOfAClassWithDatabasesHaveNoSuite = noMethods()
             .that()

@@ -10,8 +10,8 @@ import java.lang.annotation.Target;
 import org.springframework.context.annotation.Import;
 
 /**
- * Gives a Spring test a {@link TestWorkers} as the {@link Workers} of each {@link Worker} bean, and starts no instance. Works in slices, and
- * with {@code @SpringBootTest}:
+ * Gives a Spring test a {@link TestWorkers} as the {@link Workers} of each {@link Worker} bean, and starts no instance.
+ * Works in slices, and with {@code @SpringBootTest}:
  *
  * <pre><code>
  * &#64;WebMvcTest(VisitController.class)
@@ -24,11 +24,11 @@ import org.springframework.context.annotation.Import;
  * <p>All kinds share one clock. After each test method, the clock and the workers return to where they were before it,
  * and the watches that it has opened are closed.
  *
- * <p>Beans can inject that clock as a {@link java.time.Clock}. It replaces each bean that is a system clock, such as {@code Clock.systemUTC()}, and
- * keeps the zone of that bean. A fixed, mocked or custom clock stays as it is.
+ * <p>Beans can inject that clock as a {@link java.time.Clock}. It replaces each bean that is a system clock, such as
+ * {@code Clock.systemUTC()}, and keeps the zone of that bean. A fixed, mocked or custom clock stays as it is.
  *
- * <p>{@code @DataJpaTest} rolls each test back, so the changes of {@link Workers#onCommit} do not happen. To commit, use
- * {@code TestTransaction.flagForCommit()} and {@code TestTransaction.end()}.
+ * <p>{@code @DataJpaTest} rolls each test back, so the changes of {@link Workers#onCommit} do not happen. To commit,
+ * use {@code TestTransaction.flagForCommit()} and {@code TestTransaction.end()}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

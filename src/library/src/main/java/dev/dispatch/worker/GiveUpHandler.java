@@ -1,8 +1,8 @@
 package dev.dispatch.worker;
 
 /**
- * A worker that decides what happens when a turn has failed {@code max-attempts} times. Without this interface, Dispatch
- * pauses the worker. Without that setting, a turn is retried for ever, and the handler never runs.
+ * A worker that decides what happens when a turn has failed {@code max-attempts} times. Without this interface,
+ * Dispatch pauses the worker. Without that setting, a turn is retried for ever, and the handler never runs.
  *
  * <pre>{@code
  * public Mail giveUp(Mail mail, String failure, Turn turn) {
@@ -20,12 +20,12 @@ package dev.dispatch.worker;
  */
 public interface GiveUpHandler<S> extends Worker<S> {
     /**
-     * Replaces a turn whose last attempt has failed, and returns the new state. It runs without a backoff, and commits like
-     * a turn, together with {@link Turn#finish}, {@link Turn#next} and {@link Workers#afterTurn}. If the worker does not
-     * finish, it follows its schedule, and its next turn has all attempts again.
+     * Replaces a turn whose last attempt has failed, and returns the new state. It runs without a backoff, and commits
+     * like a turn, together with {@link Turn#finish}, {@link Turn#next} and {@link Workers#afterTurn}. If the worker
+     * does not finish, it follows its schedule, and its next turn has all attempts again.
      *
-     * <p>Like a turn, this method can run twice. Its {@link Turn#id} stays the same then, but differs from the id of the
-     * failed turn. If this method throws, Dispatch pauses the worker, and publishes a {@link WorkerGaveUpEvent}.
+     * <p>Like a turn, this method can run twice. Its {@link Turn#id} stays the same then, but differs from the id of
+     * the failed turn. If this method throws, Dispatch pauses the worker, and publishes a {@link WorkerGaveUpEvent}.
      *
      * <p>The worker can be changed between its last attempt and this method. After a termination, this method does not
      * run. After an update, a pause, or a message that changes the schedule, the turn gets all its attempts again.

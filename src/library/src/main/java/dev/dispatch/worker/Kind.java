@@ -10,8 +10,8 @@ import java.lang.annotation.Target;
  * Names the kind of a {@link Worker} bean, which otherwise has the name of the bean. Put it on the class, or on the
  * {@code @Bean} method, which takes precedence.
  *
- * <p>The name appears in settings, metrics and the console, and is the {@code @Qualifier} of the kind's {@link Workers}.
- * The store keeps the workers under this name, so a renamed kind starts without workers.
+ * <p>The name appears in settings, metrics and the console, and is the {@code @Qualifier} of the kind's
+ * {@link Workers}. The store keeps the workers under this name, so a renamed kind starts without workers.
  *
  * <p>Clusters that share a store must have no kind in common, but Dispatch checks that only at the start of a cluster.
  * So to move a kind between two running applications, remove it from the first before you add it to the second.

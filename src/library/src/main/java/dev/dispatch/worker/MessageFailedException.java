@@ -3,7 +3,10 @@ package dev.dispatch.worker;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown by {@link Workers#call} if the worker has not handled the message. The state is unchanged, and nothing retries the message. */
+/**
+ * Thrown by {@link Workers#call} if the worker has not handled the message. The state is unchanged, and nothing retries
+ * the message.
+ */
 public class MessageFailedException extends RuntimeException {
 
     private final @Nullable String rejection;
@@ -17,7 +20,10 @@ public class MessageFailedException extends RuntimeException {
         this.rejection = rejection;
     }
 
-    /** The reason that the receiver has given in a {@link MessageRejectedException}, as one line. Empty after any other failure. */
+    /**
+     * The reason that the receiver has given in a {@link MessageRejectedException}, as one line. Empty after any other
+     * failure.
+     */
     public Optional<String> rejection() {
         return Optional.ofNullable(rejection);
     }

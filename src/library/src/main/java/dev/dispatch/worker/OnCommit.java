@@ -1,30 +1,33 @@
 package dev.dispatch.worker;
 
 /**
- * Changes of workers that take effect when the caller's transaction commits, and never if it rolls back. Changes of one name take effect
- * in the order of the calls. {@link Workers#afterTurn} ties the same changes to a turn; the rules for transactions do not apply there.
+ * Changes of workers that take effect when the caller's transaction commits, and never if it rolls back. Changes of one
+ * name take effect in the order of the calls. {@link Workers#afterTurn} ties the same changes to a turn; the rules for
+ * transactions do not apply there.
  *
- * <p>With {@code dispatch.store.type=application} and a transaction on that database, a change survives any crash, and takes effect some
- * milliseconds after the commit. Otherwise a callback makes it after the commit, and a crash in between loses it. If that change
- * fails, Dispatch only logs the failure. Callbacks of different transactions can overtake each other.
+ * <p>With {@code dispatch.store.type=application} and a transaction on that database, a change survives any crash, and
+ * takes effect some milliseconds after the commit. Otherwise a callback makes it after the commit, and a crash in
+ * between loses it. If that change fails, Dispatch only logs the failure. Callbacks of different transactions can
+ * overtake each other.
  *
  * <p>Without a transaction, a change is made at once; if earlier ones of its name still wait, it follows them.
  *
- * <p>A method throws an {@link IllegalArgumentException} if the name, state or message is invalid, and an {@link IllegalStateException} in a
- * read-only transaction. If the database fails, it throws Spring's {@code DataAccessException}, as any statement of the transaction does.
+ * <p>A method throws an {@link IllegalArgumentException} if the name, state or message is invalid, and an
+ * {@link IllegalStateException} in a read-only transaction. If the database fails, it throws Spring's
+ * {@code DataAccessException}, as any statement of the transaction does.
  *
  * <p>A method also throws if the heaps have no room for the state or message. If the store rejects a worker after the
  * commit, the worker lives only in memory.
  *
  * <p>A change belongs to the innermost transaction on the database of the store, and rolls back with a savepoint. That
  * also holds in a JPA callback such as {@code @PostPersist}. In a reactive transaction, or in a
- * {@code @TransactionalEventListener} after the commit, a change is made as without a transaction. If that listener still
- * holds the write lock of SQLite, a message gets a commit of its own. Outside transactions, the instance's next call
- * for that worker waits up to 2 s for the message. Other changes of the listener block the store for about 2 s.
+ * {@code @TransactionalEventListener} after the commit, a change is made as without a transaction. If that listener
+ * still holds the write lock of SQLite, a message gets a commit of its own. Outside transactions, the instance's next
+ * call for that worker waits up to 2 s for the message. Other changes of the listener block the store for about 2 s.
  *
- * <p>In a post-commit listener of Hibernate, a change gets a commit of its own, so a crash between the two commits loses
- * it. In {@code afterCommit()} of a synchronization without JPA, Spring commits nothing more. The change can then be lost,
- * and Dispatch logs an error. Use {@code REQUIRES_NEW} there.
+ * <p>In a post-commit listener of Hibernate, a change gets a commit of its own, so a crash between the two commits
+ * loses it. In {@code afterCommit()} of a synchronization without JPA, Spring commits nothing more. The change can then
+ * be lost, and Dispatch logs an error. Use {@code REQUIRES_NEW} there.
  *
  * <p>A {@code @TransactionalEventListener} still holds the connection after the commit. On SQLite without JPA, it also
  * holds the write lock, because the driver begins the next transaction at once.
@@ -34,8 +37,8 @@ public interface OnCommit<S> {
     /**
      * Enlists a worker, unless the name is taken then.
      *
-     * <p>To use a name again after {@link Turn#finish}, prefer {@link #put}. If all instances crash before the last turn is
-     * saved, the finished worker returns to repeat that turn, and its name is taken.
+     * <p>To use a name again after {@link Turn#finish}, prefer {@link #put}. If all instances crash before the last
+     * turn is saved, the finished worker returns to repeat that turn, and its name is taken.
      */
     void enlist(String name, S state);
 
@@ -53,14 +56,15 @@ public interface OnCommit<S> {
     void terminate(String name);
 
     /**
-     * Sends a message. It becomes a dead letter if there is no such worker then, and {@link Receiver#initial} has returned null. This method
-     * always asks for that initial state, in the calling thread.
+     * Sends a message. It becomes a dead letter if there is no such worker then, and {@link Receiver#initial} has
+     * returned null. This method always asks for that initial state, in the calling thread.
      *
-     * <p>The change takes effect when the message enters the mailbox. So a later {@link #put} or {@link #terminate} does not wait until the message
-     * is handled.
+     * <p>The change takes effect when the message enters the mailbox. So a later {@link #put} or {@link #terminate}
+     * does not wait until the message is handled.
      *
-     * <p>A full mailbox never refuses the message. The message waits for room, and so do later changes of that name, unless one of them is a
-     * {@link #terminate}. A message that is sent at once or by a callback has no place to wait, so it exceeds {@code max-messages} instead.
+     * <p>A full mailbox never refuses the message. The message waits for room, and so do later changes of that name,
+     * unless one of them is a {@link #terminate}. A message that is sent at once or by a callback has no place to wait,
+     * so it exceeds {@code max-messages} instead.
      *
      * <p>A mailbox can also exceed that limit for a while after a failover or a network split.
      */

@@ -19,8 +19,8 @@ import java.lang.annotation.Target;
  *       idempotency key.
  *   <li>{@link Workers#find} in {@code receive} can miss the changes of the last messages. Use the state that
  *       {@code receive} gets.
- *   <li>{@link Workers#terminate} can make dead letters of several messages whose {@code receive} has run. An
- *       operator can also discard a message whose {@code receive} has run.
+ *   <li>{@link Workers#terminate} can make dead letters of several messages whose {@code receive} has run. An operator
+ *       can also discard a message whose {@code receive} has run.
  * </ul>
  *
  * <p>A worker handles its messages one by one while the kind has a {@code rate} or {@code await-store}, while an

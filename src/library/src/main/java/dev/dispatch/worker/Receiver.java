@@ -17,17 +17,16 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>A worker handles one message or one scheduled turn at a time. The one that has been due for longer goes first.
- * A failing message blocks no turn, and a failing turn blocks no message until the worker gives up.
+ * <p>A worker handles one message or one scheduled turn at a time. The one that has been due for longer goes first. A
+ * failing message blocks no turn, and a failing turn blocks no message until the worker gives up.
  *
- * <p>After a message, the next scheduled turn keeps its time, id and
- * backoff, unless the schedule has changed or {@link Turn#next} was called. So with {@link Schedule#once}, a message
- * causes no turn. For an idle timeout, use {@link Turn#next}, because {@code Schedule.at(now().plus(…))} does not count
- * as another schedule.
+ * <p>After a message, the next scheduled turn keeps its time, id and backoff, unless the schedule has changed or
+ * {@link Turn#next} was called. So with {@link Schedule#once}, a message causes no turn. For an idle timeout, use
+ * {@link Turn#next}, because {@code Schedule.at(now().plus(…))} does not count as another schedule.
  *
- * <p>The start is refused if the bean does not declare {@code M}, or if {@code M} is an interface that is neither sealed
- * nor has {@code @JsonSubTypes}. It is also refused if two message classes have the same simple name, or if the bean
- * overrides {@link #turn} but not {@link #schedule}.
+ * <p>The start is refused if the bean does not declare {@code M}, or if {@code M} is an interface that is neither
+ * sealed nor has {@code @JsonSubTypes}. It is also refused if two message classes have the same simple name, or if the
+ * bean overrides {@link #turn} but not {@link #schedule}.
  *
  * <p>Turns and messages share the settings of the kind, such as its {@code limit} and {@code timeout}.
  *
@@ -40,22 +39,23 @@ import org.jspecify.annotations.Nullable;
 public interface Receiver<S, M extends WorkerMessage<S>> extends Worker<S> {
 
     /**
-     * Handles one message, and returns the new state. Each message changes the state exactly once. What this method does elsewhere
-     * can happen twice, so pass {@link Turn#id} as an idempotency key.
+     * Handles one message, and returns the new state. Each message changes the state exactly once. What this method
+     * does elsewhere can happen twice, so pass {@link Turn#id} as an idempotency key.
      *
-     * <p>After an exception, the message is retried, and later messages wait. It becomes a dead letter after {@code max-attempts}.
+     * <p>After an exception, the message is retried, and later messages wait. It becomes a dead letter after
+     * {@code max-attempts}.
      *
-     * <p>{@link Turn#attempt} and {@link Turn#failingFor} describe the message. A timeout counts as a failed attempt. An
-     * interrupt by a shutdown or failover does not, so this method can run again even for {@link Workers#call}. While the
-     * instance stops, an exception counts only if it rejects the message or follows {@link Turn#retryAfter}.
+     * <p>{@link Turn#attempt} and {@link Turn#failingFor} describe the message. A timeout counts as a failed attempt.
+     * An interrupt by a shutdown or failover does not, so this method can run again even for {@link Workers#call}.
+     * While the instance stops, an exception counts only if it rejects the message or follows {@link Turn#retryAfter}.
      *
      * @throws MessageRejectedException to make the message a dead letter at once
      */
     S receive(S state, M message, Turn turn) throws Exception;
 
     /**
-     * Returns the state of a worker that a message creates, or null to refuse messages for unknown names. Dispatch may ask in advance,
-     * even if the worker exists. So this method should be quick and free of side effects.
+     * Returns the state of a worker that a message creates, or null to refuse messages for unknown names. Dispatch may
+     * ask in advance, even if the worker exists. So this method should be quick and free of side effects.
      */
     default @Nullable S initial(String name) {
         return null;

@@ -7,7 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a method of a bean on a schedule, at one instance of the cluster. The method has no parameter, or a {@link Turn}.
+ * Runs a method of a bean on a schedule, at one instance of the cluster. The method has no parameter, or a
+ * {@link Turn}.
  *
  * <pre><code>
  * &#64;Recurring(name = "report", cron = "${report.cron:0 30 2 * * *}", zone = "Europe/Berlin")
@@ -16,10 +17,10 @@ import java.lang.annotation.Target;
  * }
  * </code></pre>
  *
- * <p>Each such job is a worker of the kind {@code recurring}. So a run is retried after an exception, and repeated if its
- * instance is lost. The console runs and pauses jobs. To do that from code, inject
- * {@code @Qualifier("recurring") Workers<?> jobs}, and call {@code jobs.run("report")}, {@code pause} or {@code resume}.
- * A job that is terminated or finishes is enlisted again within about 30 seconds.
+ * <p>Each such job is a worker of the kind {@code recurring}. So a run is retried after an exception, and repeated if
+ * its instance is lost. The console runs and pauses jobs. To do that from code, inject {@code @Qualifier("recurring")
+ * Workers<?> jobs}, and call {@code jobs.run("report")}, {@code pause} or {@code resume}. A job that is terminated or
+ * finishes is enlisted again within about 30 seconds.
  *
  * <p>A run is interrupted after one hour. {@code dispatch.recurring.<name>.timeout} changes that for one job, and
  * {@code dispatch.workers.recurring.timeout} for all. The same holds for {@code max-attempts}, {@code retry-after} and
@@ -28,8 +29,8 @@ import java.lang.annotation.Target;
  * <p>Set either {@link #every} or {@link #cron}. All values can have placeholders, but no SpEL. The schedule
  * {@code "-"} disables the job.
  *
- * <p>Any instance can own a job, and the job waits while its owner lacks the method. So in a rolling deploy, a new job may
- * start only when the old instances have stopped. For the same reason, disable a job at all instances or at none.
+ * <p>Any instance can own a job, and the job waits while its owner lacks the method. So in a rolling deploy, a new job
+ * may start only when the old instances have stopped. For the same reason, disable a job at all instances or at none.
  *
  * <p>If a deploy changes the schedule, a missed run is dropped, unless it is also due by the new schedule. A failed run
  * is still retried. If no instance has the method any more, the job is terminated. But an application without any job
@@ -59,7 +60,10 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 public @interface Recurring {
-    /** An interval with its unit, such as {@code 10m} or {@code PT10M}. A new job runs at once; see {@link Schedule#every}. */
+    /**
+     * An interval with its unit, such as {@code 10m} or {@code PT10M}. A new job runs at once; see
+     * {@link Schedule#every}.
+     */
     String every() default "";
 
     /** A cron expression of Spring, such as {@code 0 30 2 * * *}; see {@link Schedule#cron}. */
@@ -69,8 +73,8 @@ public @interface Recurring {
     String zone() default "";
 
     /**
-     * The name of the job; by default the names of the bean and the method, such as {@code reports.sendDaily}. A renamed
-     * job is a new one, without the history and the pause of the old one.
+     * The name of the job; by default the names of the bean and the method, such as {@code reports.sendDaily}. A
+     * renamed job is a new one, without the history and the pause of the old one.
      */
     String name() default "";
 }

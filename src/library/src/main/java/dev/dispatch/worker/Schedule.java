@@ -13,12 +13,12 @@ import java.time.ZoneId;
 /**
  * Says when turns are due. If several turns are missed, one late turn replaces them.
  *
- * <p>An update that leaves the schedule as it is keeps the deadline, except with {@link #once}. If a deploy changes the schedule of a state,
- * the new one applies within seconds; a turn that is due or {@linkplain Turn#next chosen} comes first. If a shorter interval makes many workers
- * overdue, Dispatch spreads their turns over that interval.
+ * <p>An update that leaves the schedule as it is keeps the deadline, except with {@link #once}. If a deploy changes the
+ * schedule of a state, the new one applies within seconds; a turn that is due or {@linkplain Turn#next chosen} comes
+ * first. If a shorter interval makes many workers overdue, Dispatch spreads their turns over that interval.
  *
- * <p>Times are rounded up to a millisecond. A busy kind takes its turns in batches, which delays a turn by up to 125 ms,
- * and by at most 1/16 of the shortest interval among the workers that have just run.
+ * <p>Times are rounded up to a millisecond. A busy kind takes its turns in batches, which delays a turn by up to 125
+ * ms, and by at most 1/16 of the shortest interval among the workers that have just run.
  */
 public final class Schedule {
     private static final Schedule ONCE = new Schedule(new Once());
@@ -43,12 +43,13 @@ public final class Schedule {
     }
 
     /**
-     * One turn at this time, or immediately if it is in the past. After a turn, only a later time counts; an update can set any other. A deploy
-     * that changes the time can bring a waiting turn forward, but never postpones or repeats it.
+     * One turn at this time, or immediately if it is in the past. After a turn, only a later time counts; an update can
+     * set any other. A deploy that changes the time can bring a waiting turn forward, but never postpones or repeats
+     * it.
      *
-     * <p>A message moves the turn only if the new state gives another time than the former state. So it does not postpone
-     * {@code at(now().plus(…))}, and frequent messages cannot keep that turn from running. For an idle timeout, call {@link Turn#next}
-     * in {@link Receiver#receive}, or keep the time in the state.
+     * <p>A message moves the turn only if the new state gives another time than the former state. So it does not
+     * postpone {@code at(now().plus(…))}, and frequent messages cannot keep that turn from running. For an idle
+     * timeout, call {@link Turn#next} in {@link Receiver#receive}, or keep the time in the state.
      *
      * <p>A deploy does not postpone a turn, because {@code at(now().plus(…))} would then move with each restart. To
      * apply a later time, call {@link Workers#update}.
@@ -72,11 +73,12 @@ public final class Schedule {
     }
 
     /**
-     * Turns at the times of a cron expression of Spring, such as {@code 0 30 2 * * *} for half past two. An expression that matches no date is
-     * logged.
+     * Turns at the times of a cron expression of Spring, such as {@code 0 30 2 * * *} for half past two. An expression
+     * that matches no date is logged.
      *
-     * <p>If the clocks skip a time, its turn is delayed by the length of the gap. If they repeat an hour, a daily time has one turn, and a
-     * frequent schedule goes on through both hours. It is frequent with three or more times in that hour and the two around it.
+     * <p>If the clocks skip a time, its turn is delayed by the length of the gap. If they repeat an hour, a daily time
+     * has one turn, and a frequent schedule goes on through both hours. It is frequent with three or more times in that
+     * hour and the two around it.
      *
      * @throws IllegalArgumentException if the expression is malformed
      */

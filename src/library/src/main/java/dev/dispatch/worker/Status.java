@@ -5,8 +5,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of a worker. Its state includes a message only after that message is handled. {@code nextTurn} and {@code lastFailure} describe
- * the scheduled turn, and ignore messages.
+ * A snapshot of a worker. Its state includes a message only after that message is handled. {@code nextTurn} and
+ * {@code lastFailure} describe the scheduled turn, and ignore messages.
  *
  * @param center an alias of {@link #instance}. The JSON of this record has only this name
  * @param nextTurn null if none is due before somebody updates or runs the worker
@@ -20,15 +20,18 @@ public record Status<S>(
         boolean paused,
         @Nullable String lastFailure) {
 
-    /** The name of the instance that owns the worker: {@code dispatch.instance-name}, or else its host and port, such as {@code shop-7d9f:5701}. */
+    /**
+     * The name of the instance that owns the worker: {@code dispatch.instance-name}, or else its host and port, such as
+     * {@code shop-7d9f:5701}.
+     */
     public String instance() {
         return center;
     }
 
     /**
-     * Whether Dispatch itself has paused the worker, because its turn has failed {@code max-attempts} times, or has crashed
-     * three instances. An update clears this together with {@code lastFailure}, although the worker stays paused.
-     * It is also true if somebody has paused the worker during its last attempt, and that attempt has failed.
+     * Whether Dispatch itself has paused the worker, because its turn has failed {@code max-attempts} times, or has
+     * crashed three instances. An update clears this together with {@code lastFailure}, although the worker stays
+     * paused. It is also true if somebody has paused the worker during its last attempt, and that attempt has failed.
      */
     public boolean gaveUp() {
         return paused

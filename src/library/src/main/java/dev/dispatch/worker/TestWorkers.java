@@ -19,13 +19,14 @@ import tools.jackson.databind.json.JsonMapper;
  * trials.pass(Duration.ofDays(30));
  * }</pre>
  *
- * <p>Workers should read the time from {@link Turn#dueAt}. A turn that fails is retried as in production, but without jitter; {@link Status#lastFailure} says
- * why. {@link AutoConfigureTestWorkers} provides this class in a Spring test.
+ * <p>Workers should read the time from {@link Turn#dueAt}. A turn that fails is retried as in production, but without
+ * jitter; {@link Status#lastFailure} says why. {@link AutoConfigureTestWorkers} provides this class in a Spring test.
  *
- * <p>A message waits until the next {@link #pass}, for which {@code Duration.ZERO} is enough. {@code call} does that by itself, so it also runs
- * whatever else is due. It throws at once where it would have to wait.
+ * <p>A message waits until the next {@link #pass}, for which {@code Duration.ZERO} is enough. {@code call} does that by
+ * itself, so it also runs whatever else is due. It throws at once where it would have to wait.
  *
- * <p>The listeners of {@link #watch} also wait for {@code pass}, which runs them at its start and after each turn or message.
+ * <p>The listeners of {@link #watch} also wait for {@code pass}, which runs them at its start and after each turn or
+ * message.
  */
 public final class TestWorkers<S> extends KindWorkers<S> {
     private final ManualRoster<S> roster;
@@ -40,7 +41,10 @@ public final class TestWorkers<S> extends KindWorkers<S> {
         this(ManualRoster.of(worker, state, new ManualClock(start), mapper));
     }
 
-    /** Shares the clock of another kind. Then {@link #pass} runs the workers of both, and {@link #afterTurn} works between them. */
+    /**
+     * Shares the clock of another kind. Then {@link #pass} runs the workers of both, and {@link #afterTurn} works
+     * between them.
+     */
     public TestWorkers(Worker<S> worker, Class<S> state, TestWorkers<?> other) {
         this(worker, state, other, defaultMapper());
     }
@@ -89,7 +93,8 @@ public final class TestWorkers<S> extends KindWorkers<S> {
     }
 
     /**
-     * Advances the clock, and runs each due turn and message at its deadline. The time is rounded up to a millisecond, as deadlines are.
+     * Advances the clock, and runs each due turn and message at its deadline. The time is rounded up to a millisecond,
+     * as deadlines are.
      *
      * @throws AssertionError if an assertion fails in a turn or a listener; the clock then stays at that time
      */

@@ -3,7 +3,10 @@ package dev.dispatch.worker;
 import java.time.Duration;
 import java.time.Instant;
 
-/** The turn that a worker takes, by its schedule or for a message. Valid until {@link Worker#turn} or {@link Receiver#receive} returns. */
+/**
+ * The turn that a worker takes, by its schedule or for a message. Valid until {@link Worker#turn} or
+ * {@link Receiver#receive} returns.
+ */
 public interface Turn {
     /** The name of the worker. */
     String name();
@@ -30,7 +33,10 @@ public interface Turn {
      */
     Duration failingFor();
 
-    /** Sets when the next scheduled turn is due, instead of the schedule. Applies once, and only if this attempt succeeds. An update that changes the schedule replaces it, as does any update with {@link Schedule#once}. */
+    /**
+     * Sets when the next scheduled turn is due, instead of the schedule. Applies once, and only if this attempt
+     * succeeds. An update that changes the schedule replaces it, as does any update with {@link Schedule#once}.
+     */
     void next(Duration delay);
 
     /**
@@ -45,8 +51,8 @@ public interface Turn {
     }
 
     /**
-     * Sets the delay of the retry if this attempt fails, instead of the backoff. The delay may pass the next scheduled turn
-     * and {@code max-retry-after}. The attempt still counts towards {@code max-attempts}.
+     * Sets the delay of the retry if this attempt fails, instead of the backoff. The delay may pass the next scheduled
+     * turn and {@code max-retry-after}. The attempt still counts towards {@code max-attempts}.
      *
      * <p>Such a failure counts even while the instance stops.
      */

@@ -18,8 +18,8 @@ package dev.dispatch.worker;
  *   <li>A {@code Set} cannot hold equal elements.
  * </ul>
  *
- * <p>To convert such values on purpose, give the field a converter or a deserializer with {@code @JsonDeserialize}.
- * The mapper can also {@linkplain Worker declare defaults} for unknown enum constants, and for null in a primitive.
+ * <p>To convert such values on purpose, give the field a converter or a deserializer with {@code @JsonDeserialize}. The
+ * mapper can also {@linkplain Worker declare defaults} for unknown enum constants, and for null in a primitive.
  */
 public final class UnreadableStateException extends IllegalStateException {
     private final String name;

@@ -4,15 +4,15 @@ package dev.dispatch.worker;
  * An application event: Dispatch has given up on a turn. It is published whenever Dispatch itself pauses a worker.
  *
  * <ul>
- *   <li>The turn has failed {@code max-attempts} times. The worker is paused now, or waits for its next time if it is
- *       a {@link Recurring} job. A kind with a {@link GiveUpHandler} has this event only if the handler fails.
+ *   <li>The turn has failed {@code max-attempts} times. The worker is paused now, or waits for its next time if it is a
+ *       {@link Recurring} job. A kind with a {@link GiveUpHandler} has this event only if the handler fails.
  *   <li>An instance has crashed or run out of memory during the turn, three times in a row. The worker is paused now,
  *       even if it is a job.
  * </ul>
  *
- * <p>The instance that owns the worker publishes the event, on one thread for all listeners. So a slow listener
- * delays other events, but no turn. Delivery is best effort: a crash can lose or repeat an event, and at most 50,000
- * events wait.
+ * <p>The instance that owns the worker publishes the event, on one thread for all listeners. So a slow listener delays
+ * other events, but no turn. Delivery is best effort: a crash can lose or repeat an event, and at most 50,000 events
+ * wait.
  *
  * @param name of the worker
  * @param attempts how many attempts have failed, or have crashed, in a row

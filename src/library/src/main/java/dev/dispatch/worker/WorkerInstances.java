@@ -3,8 +3,8 @@ package dev.dispatch.worker;
 import java.util.List;
 
 /**
- * Names the instances of the application, as {@link Status#instance} does. Inject it into any bean. Like {@link Workers},
- * it works once the application has started. No method waits for the network. Thread-safe.
+ * Names the instances of the application, as {@link Status#instance} does. Inject it into any bean. Like
+ * {@link Workers}, it works once the application has started. No method waits for the network. Thread-safe.
  *
  * <p>With {@link AutoConfigureTestWorkers}, there is one instance, named {@code Test}.
  */

@@ -8,21 +8,21 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Enlists, finds and steers the workers of one kind, from any instance. Inject it by the type of the state, as in {@code Workers<Site>}; if
- * several kinds share that type, add {@code @Qualifier} with the name of the kind.
+ * Enlists, finds and steers the workers of one kind, from any instance. Inject it by the type of the state, as in
+ * {@code Workers<Site>}; if several kinds share that type, add {@code @Qualifier} with the name of the kind.
  *
  * <p>Names have 1 to 64 characters. Dispatch trims them, and replaces several blanks in a row by one.
  *
- * <p>Every method can throw a {@link WorkersUnavailableException} if the other instances do not answer
- * within ten seconds, if this instance is stopping or may not act, if the store rejects the worker, or if new states do not fit into the heaps.
- * The change may still be made then, but never twice.
+ * <p>Every method can throw a {@link WorkersUnavailableException} if the other instances do not answer within ten
+ * seconds, if this instance is stopping or may not act, if the store rejects the worker, or if new states do not fit
+ * into the heaps. The change may still be made then, but never twice.
  *
- * <p>When a method returns, its change survives the loss of one of several instances. With a store, the database has committed the change
- * by then, so it also survives a crash of all. While the store is away, methods return as soon as the backups have the change. The setting
- * {@code dispatch.store.acknowledge} chooses other rules.
+ * <p>When a method returns, its change survives the loss of one of several instances. With a store, the database has
+ * committed the change by then, so it also survives a crash of all. While the store is away, methods return as soon as
+ * the backups have the change. The setting {@code dispatch.store.acknowledge} chooses other rules.
  *
- * <p>A method throws an {@link IllegalArgumentException}, and changes nothing, if a new name is invalid, or if a state or message is too large or would not
- * come back equal from JSON.
+ * <p>A method throws an {@link IllegalArgumentException}, and changes nothing, if a new name is invalid, or if a state
+ * or message is too large or would not come back equal from JSON.
  *
  * <p>If the database rejects a worker, for example by a constraint, the call throws. But its change stays in memory,
  * and Dispatch retries the save. Other workers are saved.
@@ -36,12 +36,16 @@ public interface Workers<S> {
      */
     boolean enlist(String name, S state);
 
-    /** Enlists workers whose names are free, and returns how many. Checks all names and states first. The first turns are spread over the interval of their schedule. */
+    /**
+     * Enlists workers whose names are free, and returns how many. Checks all names and states first. The first turns
+     * are spread over the interval of their schedule.
+     */
     long enlist(Map<String, S> states);
 
     /**
-     * Enlists a worker, or replaces its state between two turns without reading it. So it also repairs a state that cannot be read, and drops
-     * fields that only another version knows. Waits for a running turn, as {@link #update} does.
+     * Enlists a worker, or replaces its state between two turns without reading it. So it also repairs a state that
+     * cannot be read, and drops fields that only another version knows. Waits for a running turn, as {@link #update}
+     * does.
      */
     default void put(String name, S state) {
         if (!enlist(name, state)) {
@@ -50,19 +54,22 @@ public interface Workers<S> {
     }
 
     /**
-     * Puts a message into the mailbox of a worker, and returns without waiting for {@link Receiver#receive}. The message changes the state exactly
-     * once, or becomes a dead letter. A worker handles the messages that one thread sends by this method in order. A paused worker keeps its messages.
+     * Puts a message into the mailbox of a worker, and returns without waiting for {@link Receiver#receive}. The
+     * message changes the state exactly once, or becomes a dead letter. A worker handles the messages that one thread
+     * sends by this method in order. A paused worker keeps its messages.
      *
-     * <p>The message is sent even if the caller's transaction or turn fails later, so this method warns once if it is called there. Use
-     * {@link #onCommit} or {@link #afterTurn} instead.
+     * <p>The message is sent even if the caller's transaction or turn fails later, so this method warns once if it is
+     * called there. Use {@link #onCommit} or {@link #afterTurn} instead.
      *
      * <p>While the store is away, a message with an idempotency key waits in the mailbox. If its worker does not exist,
-     * the message creates that worker only after the key is checked. If {@link Receiver#initial} returns null, this method
-     * throws a {@link WorkersUnavailableException} instead, because it cannot tell a repeat from an unknown name.
+     * the message creates that worker only after the key is checked. If {@link Receiver#initial} returns null, this
+     * method throws a {@link WorkersUnavailableException} instead, because it cannot tell a repeat from an unknown
+     * name.
      *
      * @throws NoSuchElementException if there is no such worker, and {@link Receiver#initial} returns null
      * @throws MailboxFullException if the mailbox already has {@code max-messages} messages
-     * @throws IllegalArgumentException if the kind does not receive this message, or if the message or its key is invalid
+     * @throws IllegalArgumentException if the kind does not receive this message, or if the message or its key is
+     *     invalid
      */
     default void send(String name, WorkerMessage<S> message) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement send(); TestWorkers does");
@@ -70,32 +77,36 @@ public interface Workers<S> {
 
     /**
      * Sends a message, waits until it is handled, and returns the state after it. The message gets one attempt. If its
-     * {@linkplain WorkerMessage#idempotencyKey key} is a repeat, this method returns the present state, or the last state of an ended worker.
-     * Other messages may have changed that state since, so keep a caller's answer in the state under its key.
-     * This method refuses the same messages as {@link #send}.
+     * {@linkplain WorkerMessage#idempotencyKey key} is a repeat, this method returns the present state, or the last
+     * state of an ended worker. Other messages may have changed that state since, so keep a caller's answer in the
+     * state under its key. This method refuses the same messages as {@link #send}.
      *
-     * <p>The outcome is as safe as any other change when this method returns, or throws a {@link MessageFailedException}.
+     * <p>The outcome is as safe as any other change when this method returns, or throws a
+     * {@link MessageFailedException}.
      *
      * <p>The message skips the backlog of its kind, but its worker still handles an overdue turn and earlier messages
      * first. Such messages get about half of the kind's capacity at most.
      *
-     * <p>A caller holds a connection in a read-only transaction, and with JPA's open-in-view. If such callers hold the whole
-     * pool while a turn of this kind waits for a connection, one caller gets a {@link WorkersUnavailableException} after
-     * a second. Its message may still be handled. For the next ten seconds, a caller that has taken the last connection
-     * is refused before its message is sent.
+     * <p>A caller holds a connection in a read-only transaction, and with JPA's open-in-view. If such callers hold the
+     * whole pool while a turn of this kind waits for a connection, one caller gets a
+     * {@link WorkersUnavailableException} after a second. Its message may still be handled. For the next ten seconds, a
+     * caller that has taken the last connection is refused before its message is sent.
      *
-     * <p>If the last state of an ended worker is no longer kept, a repeat returns the state from {@link Receiver#initial}, or
-     * throws a {@link NoSuchElementException} if that state is null.
+     * <p>If the last state of an ended worker is no longer kept, a repeat returns the state from
+     * {@link Receiver#initial}, or throws a {@link NoSuchElementException} if that state is null.
      *
      * <p>A failure other than a {@link MessageRejectedException} appears in the console, and raises the alert
      * {@code CallsFailing}.
      *
-     * @throws MessageFailedException if the attempt has failed, or the worker has ended first. The message leaves no dead letter then.
-     *     It does leave one if the caller's instance dies before it gets this exception, even after a rejection
-     * @throws WorkersUnavailableException if the worker is paused, if the thread is interrupted, or if there is no outcome within the
-     *     {@code timeout} of the kind plus five seconds. The message may still be handled, and becomes a dead letter if it then fails. Give it an
-     *     idempotency key to make a retry safe. While an operator has paused the whole kind, the call is refused before its message is sent
-     * @throws UnreadableStateException if the message is handled, but another version has written a state that does not fit the type
+     * @throws MessageFailedException if the attempt has failed, or the worker has ended first. The message leaves no
+     *     dead letter then. It does leave one if the caller's instance dies before it gets this exception, even after a
+     *     rejection
+     * @throws WorkersUnavailableException if the worker is paused, if the thread is interrupted, or if there is no
+     *     outcome within the {@code timeout} of the kind plus five seconds. The message may still be handled, and
+     *     becomes a dead letter if it then fails. Give it an idempotency key to make a retry safe. While an operator
+     *     has paused the whole kind, the call is refused before its message is sent
+     * @throws UnreadableStateException if the message is handled, but another version has written a state that does not
+     *     fit the type
      * @throws IllegalStateException if called from a turn or a writing transaction, where it could deadlock
      */
     default S call(String name, WorkerMessage<S> message) {
@@ -103,7 +114,8 @@ public interface Workers<S> {
     }
 
     /**
-     * Changes of these workers that take effect if and only if the attempt of a turn or message commits. That turn may belong to any kind:
+     * Changes of these workers that take effect if and only if the attempt of a turn or message commits. That turn may
+     * belong to any kind:
      *
      * <pre>{@code
      * public Order receive(Order order, Paid paid, Turn turn) {
@@ -112,8 +124,9 @@ public interface Workers<S> {
      * }
      * }</pre>
      *
-     * <p>The changes are as safe as the new state. Each takes effect once, shortly after the turn, and those of one name take effect in the order of
-     * the calls. They ignore the transactions of Spring. After the turn has ended, the methods of the result throw an {@link IllegalStateException}.
+     * <p>The changes are as safe as the new state. Each takes effect once, shortly after the turn, and those of one
+     * name take effect in the order of the calls. They ignore the transactions of Spring. After the turn has ended, the
+     * methods of the result throw an {@link IllegalStateException}.
      *
      * <p>One turn can make 10,000 changes, with 16 MB in all. Spread a larger fan-out over several turns with
      * {@link Turn#next}.
@@ -125,7 +138,10 @@ public interface Workers<S> {
                 getClass().getName() + " does not implement afterTurn(); TestWorkers does");
     }
 
-    /** Changes that follow the present transaction of Spring. All other methods take effect at once, also if it rolls back. */
+    /**
+     * Changes that follow the present transaction of Spring. All other methods take effect at once, also if it rolls
+     * back.
+     */
     default OnCommit<S> onCommit() {
         throw new UnsupportedOperationException(
                 getClass().getName() + " does not implement onCommit(); TestWorkers does");
@@ -140,48 +156,52 @@ public interface Workers<S> {
 
     /**
      * Passes the result of {@link #find} to a listener: soon after this call, and then after the worker's state, pause,
-     * last failure or existence has changed. A change of only {@link Status#nextTurn} or {@link Status#instance} does not count.
+     * last failure or existence has changed. A change of only {@link Status#nextTurn} or {@link Status#instance} does
+     * not count.
      *
-     * <p><b>The listener gets the latest value, but not each one.</b> It can miss a whole worker that begins and ends quickly,
-     * and it can see a state that a crash then undoes. So watch a worker to display it, and use {@link #afterTurn} to act
-     * on each change. To await a result, use {@link #findEnded}.
+     * <p><b>The listener gets the latest value, but not each one.</b> It can miss a whole worker that begins and ends
+     * quickly, and it can see a state that a crash then undoes. So watch a worker to display it, and use
+     * {@link #afterTurn} to act on each change. To await a result, use {@link #findEnded}.
      *
-     * <p>The watch lasts until it is closed, its listener throws, or this instance stops. It outlives its worker, and any
-     * failover or outage. The listener gets nothing while {@code find} would throw or this instance rejoins its cluster,
-     * and then gets the latest value. Without a store, a worker is absent while a split cuts off all its copies.
-     * Changes usually arrive within a fraction of a second. That takes longer if this instance watches thousands of
-     * workers of the kind, or large states.
+     * <p>The watch lasts until it is closed, its listener throws, or this instance stops. It outlives its worker, and
+     * any failover or outage. The listener gets nothing while {@code find} would throw or this instance rejoins its
+     * cluster, and then gets the latest value. Without a store, a worker is absent while a split cuts off all its
+     * copies. Changes usually arrive within a fraction of a second. That takes longer if this instance watches
+     * thousands of workers of the kind, or large states.
      *
-     * <p>A listener gets one value at a time, with its own copy of the state. It runs on a thread of Dispatch, without the
-     * caller's thread-locals, and possibly before this method returns. It may block and make calls, and delays no turn.
+     * <p>A listener gets one value at a time, with its own copy of the state. It runs on a thread of Dispatch, without
+     * the caller's thread-locals, and possibly before this method returns. It may block and make calls, and delays no
+     * turn.
      *
-     * <p>The listeners of a kind share 16 threads. If one stalls, for example on a viewer that has stopped reading, Dispatch
-     * adds a thread after about a second, up to 256 in all. It adds none for a listener that computes, queries by JDBC or
-     * Spring Data, or is in a transaction. So write to a viewer outside of transactions. Listeners that take over a
-     * second look stalled too, until 16 of them have returned.
+     * <p>The listeners of a kind share 16 threads. If one stalls, for example on a viewer that has stopped reading,
+     * Dispatch adds a thread after about a second, up to 256 in all. It adds none for a listener that computes, queries
+     * by JDBC or Spring Data, or is in a transaction. So write to a viewer outside of transactions. Listeners that take
+     * over a second look stalled too, until 16 of them have returned.
      */
     default WorkerWatch watch(String name, Consumer<? super Optional<Status<S>>> listener) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement watch(); TestWorkers does");
     }
 
     /**
-     * Returns how the latest worker of a name has ended. It is empty while that worker lives, so call {@link #find} first.
+     * Returns how the latest worker of a name has ended. It is empty while that worker lives, so call {@link #find}
+     * first.
      *
-     * <p>To await the result of a job, put a unique id into its state. Then poll until the result has that id, or until your
-     * own deadline:
+     * <p>To await the result of a job, put a unique id into its state. Then poll until the result has that id, or until
+     * your own deadline:
      *
      * <pre>{@code
      * Optional<Ended<Export>> result = exports.findEnded(name).filter(end -> end.state().id().equals(id));
      * }</pre>
      *
-     * <p>The id matters if the name was used before. After {@link #onCommit} or {@link #afterTurn}, the new worker appears
-     * a moment later, and until then this method returns the previous one. If jobs can overlap, make the id the name,
-     * because {@code enlist} skips a name that is taken. Do not await a result by {@link #watch}, which can miss a short job.
+     * <p>The id matters if the name was used before. After {@link #onCommit} or {@link #afterTurn}, the new worker
+     * appears a moment later, and until then this method returns the previous one. If jobs can overlap, make the id the
+     * name, because {@code enlist} skips a name that is taken. Do not await a result by {@link #watch}, which can miss
+     * a short job.
      *
      * <p>An empty result does not prove that the worker never existed. The store keeps an ended worker for
-     * {@code keep-ended}, and up to a million of each kind. Without a store, only about 3,000 with small states are kept.
-     * A long outage of the store, or a merge after a split, can also drop the record of an end.
-     * The result can include an end that is not saved yet, which a crash of all instances would undo.
+     * {@code keep-ended}, and up to a million of each kind. Without a store, only about 3,000 with small states are
+     * kept. A long outage of the store, or a merge after a split, can also drop the record of an end. The result can
+     * include an end that is not saved yet, which a crash of all instances would undo.
      *
      * @throws WorkersUnavailableException if only the store could tell, and fails or does not answer within 10 s
      * @throws UnreadableStateException if the last state does not fit the type
@@ -191,46 +211,53 @@ public interface Workers<S> {
                 getClass().getName() + " does not implement findEnded(); TestWorkers does");
     }
 
-    /** All workers, in no order. Workers that change meanwhile are returned in an earlier or in their later state. Skips and logs workers whose state does not fit the type. */
+    /**
+     * All workers, in no order. Workers that change meanwhile are returned in an earlier or in their later state. Skips
+     * and logs workers whose state does not fit the type.
+     */
     Stream<Status<S>> stream();
 
     /**
-     * Changes the state of a worker between two turns, and returns the new state. The function runs in the calling thread and is retried
-     * on a conflict, so it must have no side effects. Waits for a running turn or message, up to the timeout of the kind. It does not wait for
-     * the other messages in the mailbox.
+     * Changes the state of a worker between two turns, and returns the new state. The function runs in the calling
+     * thread and is retried on a conflict, so it must have no side effects. Waits for a running turn or message, up to
+     * the timeout of the kind. It does not wait for the other messages in the mailbox.
      *
-     * <p>If the schedule stays the same, the next turn keeps its time, except with {@link Schedule#once}. But each change
-     * resets the backoff, so a failing worker is then retried at once. While the change waits for the store, the next turn
-     * waits too.
+     * <p>If the schedule stays the same, the next turn keeps its time, except with {@link Schedule#once}. But each
+     * change resets the backoff, so a failing worker is then retried at once. While the change waits for the store, the
+     * next turn waits too.
      *
-     * <p>If an update from a turn is refused, the target begins no new turn for one second, so that the caller can retry.
+     * <p>If an update from a turn is refused, the target begins no new turn for one second, so that the caller can
+     * retry.
      *
      * <p>Do not call this method in a transaction. Its change survives a rollback. It also waits for a running turn,
      * which may wait for a row that you have locked.
      *
      * @throws NoSuchElementException if there is no such worker
      * @throws UnreadableStateException if its state does not fit the type
-     * @throws IllegalStateException if called from a turn while that worker is running: two turns could wait for each other
+     * @throws IllegalStateException if called from a turn while that worker is running: two turns could wait for each
+     *     other
      * @throws WorkersUnavailableException if waiting callers hold all connections of a pool while a turn of this kind
      *     waits for one; see {@link #call}
      */
     S update(String name, UnaryOperator<S> change);
 
     /**
-     * Makes a turn due now, and returns false if there is no such worker or it is paused. During an attempt, it adds a turn after the present
-     * one. Between two attempts of a failing turn, it only brings the retry forward. If an attempt is running and then fails, its
-     * retry is due at once. The schedule stays, and an early retry does not lengthen the backoff.
+     * Makes a turn due now, and returns false if there is no such worker or it is paused. During an attempt, it adds a
+     * turn after the present one. Between two attempts of a failing turn, it only brings the retry forward. If an
+     * attempt is running and then fails, its retry is due at once. The schedule stays, and an early retry does not
+     * lengthen the backoff.
      *
      * <p>Several calls during one attempt add only one turn, and {@link Turn#finish} drops that turn.
      */
     boolean run(String name);
 
     /**
-     * Pauses a worker until {@link #resume}, and returns false if there is none of this name. A turn that has begun goes on.
+     * Pauses a worker until {@link #resume}, and returns false if there is none of this name. A turn that has begun
+     * goes on.
      *
-     * <p>No turn begins after this method or {@link #terminate} has returned, unless the worker is just moving to another
-     * instance. A {@code @Transactional} turn begins when it asks for its connection, so its code can still start later if the
-     * pool is exhausted.
+     * <p>No turn begins after this method or {@link #terminate} has returned, unless the worker is just moving to
+     * another instance. A {@code @Transactional} turn begins when it asks for its connection, so its code can still
+     * start later if the pool is exhausted.
      */
     boolean pause(String name);
 
@@ -242,7 +269,8 @@ public interface Workers<S> {
 
     /**
      * Removes a worker, and returns false if there is none of this name. Its waiting messages become dead letters. A
-     * running attempt is interrupted, and its result is dropped. A new worker of this name waits until that attempt ends.
+     * running attempt is interrupted, and its result is dropped. A new worker of this name waits until that attempt
+     * ends.
      */
     boolean terminate(String name);
 }

@@ -1,9 +1,9 @@
 /**
- * Runs workers of your own on all instances of an application: write a {@link dev.dispatch.worker.Worker}, and enlist workers with
- * {@link dev.dispatch.worker.Workers}.
+ * Runs workers of your own on all instances of an application: write a {@link dev.dispatch.worker.Worker}, and enlist
+ * workers with {@link dev.dispatch.worker.Workers}.
  *
- * <p>A worker has a name, a state and a next turn. The state outlives any single instance, and a turn that an instance has not completed is
- * taken again by another one.
+ * <p>A worker has a name, a state and a next turn. The state outlives any single instance, and a turn that an instance
+ * has not completed is taken again by another one.
  *
  * <h2>Corner cases of faults</h2>
  *
@@ -15,25 +15,25 @@
  *   <li>On SQLite and H2, an instance that freezes during a save blocks the others.
  *   <li>A worker that was running during two crashes in a row waits 10 s before its next attempt. With a store, the
  *       crashes of a single instance count too, except perhaps the first.
- *   <li>An instance announces its graceful stop, so that a later kill does not count as a crash. It cannot do so while it
- *       is cut off, or below {@code minimum-instances}.
+ *   <li>An instance announces its graceful stop, so that a later kill does not count as a crash. It cannot do so while
+ *       it is cut off, or below {@code minimum-instances}.
  *   <li>Without a store, the workers end with the last instance that holds workers, even if caller-only ones remain.
  * </ul>
  *
  * <h2>Memory</h2>
  *
- * <p>A large state can need more heap than its size: with the garbage collector G1, 600 KB can take 1 MB. Workers that do
- * not fit at a start wait in the store. Meanwhile, you cannot use those workers, or list their kind.
+ * <p>A large state can need more heap than its size: with the garbage collector G1, 600 KB can take 1 MB. Workers that
+ * do not fit at a start wait in the store. Meanwhile, you cannot use those workers, or list their kind.
  *
  * <h2>Spring</h2>
  *
- * <p>Spring pauses the cached context of a test while tests use another one. A paused context takes no turns, runs no jobs,
- * and applies no rows of {@code onCommit()}. With a store, the context saves its workers at the pause, so contexts can use
- * one database, one after the other. A context that asks for a cluster does not pause, because its share of the workers
- * would stall. Close it with {@code @DirtiesContext}.
+ * <p>Spring pauses the cached context of a test while tests use another one. A paused context takes no turns, runs no
+ * jobs, and applies no rows of {@code onCommit()}. With a store, the context saves its workers at the pause, so
+ * contexts can use one database, one after the other. A context that asks for a cluster does not pause, because its
+ * share of the workers would stall. Close it with {@code @DirtiesContext}.
  *
- * <p>A refresh of Spring Cloud changes no setting and no schedule. Spring AOT decides at build time which beans exist, and
- * so fixes {@code dispatch.enabled}, {@code dispatch.web.enabled} and {@code management.health.dispatch.enabled}.
+ * <p>A refresh of Spring Cloud changes no setting and no schedule. Spring AOT decides at build time which beans exist,
+ * and so fixes {@code dispatch.enabled}, {@code dispatch.web.enabled} and {@code management.health.dispatch.enabled}.
  */
 @NullMarked
 package dev.dispatch.worker;

@@ -41,7 +41,9 @@ class ReleasedAccounts implements Receiver<ReleasedAccounts.Account, ReleasedAcc
         return new Account(rest);
     }
 
-    /** Runs until the application stops. So the API still lists the stored time of the job after that day has passed. */
+    /**
+     * Runs until the application stops. So the API still lists the stored time of the job after that day has passed.
+     */
     @Recurring(name = "leap", cron = "0 0 0 29 2 *", zone = "UTC")
     void leap() throws InterruptedException {
         closing.await();

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Compares the {@link WireFormat} with each {@code released/<commit>/wire.txt}, so that the versions can share a
- * cluster. New facts pass. The test leaves the file of this version in {@code target}, for the next release.
- * The files of released versions never change.
+ * cluster. New facts pass. The test leaves the file of this version in {@code target}, for the next release. The files
+ * of released versions never change.
  */
 class ReleasedWireTests {
     private static final Path RELEASED = Path.of("src/library/src/test/resources/released");

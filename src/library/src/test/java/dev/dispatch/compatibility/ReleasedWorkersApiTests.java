@@ -44,7 +44,10 @@ import org.springframework.web.context.WebApplicationContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Scripts and alerts that were written against a released version keep working: its routes, fields and metrics of workers remain. */
+/**
+ * Scripts and alerts that were written against a released version keep working: its routes, fields and metrics of
+ * workers remain.
+ */
 @Slow
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReleasedWorkersApiTests {
@@ -184,7 +187,9 @@ class ReleasedWorkersApiTests {
         return texts.toString();
     }
 
-    /** Sends a method, an address and optionally JSON. Returns the status, the media type, and each field with its type. */
+    /**
+     * Sends a method, an address and optionally JSON. Returns the status, the media type, and each field with its type.
+     */
     private List<String> answer(String request) {
         String self = EngineInternals.instances(application).self().id().toString();
         String[] parts = request.replace("{self}", self).split(" ", 3);

@@ -23,7 +23,9 @@ final class Clients {
     /** So many idle workers stay, so that the loss of an enlistment shows. */
     private static final int GUESTS = 30;
 
-    /** For each instance. Updates precede turns, so an unbounded backlog of them would stop all turns on a busy machine. */
+    /**
+     * For each instance. Updates precede turns, so an unbounded backlog of them would stop all turns on a busy machine.
+     */
     private static final int OPEN_CALLS = 8;
 
     /** The other ledgers are saved only seldom, so that the loss of their turns shows. */
@@ -88,7 +90,10 @@ final class Clients {
         }
     }
 
-    /** Adds a new entry to a ledger. Any number of copies but one is a planted fault. Completes with whether the call was acknowledged. */
+    /**
+     * Adds a new entry to a ledger. Any number of copies but one is a planted fault. Completes with whether the call
+     * was acknowledged.
+     */
     synchronized CompletableFuture<Boolean> update(Instance instance, int copies) {
         long entry = ++last;
         long now = System.currentTimeMillis();
@@ -124,7 +129,9 @@ final class Clients {
         guests.remove(change.fact());
     }
 
-    /** When one side first acknowledged a change that was sent since some time; {@code Long.MAX_VALUE} if it has not. */
+    /**
+     * When one side first acknowledged a change that was sent since some time; {@code Long.MAX_VALUE} if it has not.
+     */
     synchronized long acknowledgedAt(List<Instance> side, long since) {
         return acknowledged.stream()
                 .filter(change -> side.contains(change.instance()) && change.sentAt() >= since)
@@ -166,7 +173,10 @@ final class Clients {
             List<String> failures,
             List<Turns.Stored> stored) {}
 
-    /** Begins a new count, and returns the last one. States stay small, as updates drop the entries that were checked twice. */
+    /**
+     * Begins a new count, and returns the last one. States stay small, as updates drop the entries that were checked
+     * twice.
+     */
     synchronized Tally resume() {
         Tally tally = new Tally(
                 acknowledged.size(),

@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Makes numbered deposits, and compares the acknowledged ones with the entries of the accounts. Thread-safe, but only one thread may audit. */
+/**
+ * Makes numbered deposits, and compares the acknowledged ones with the entries of the accounts. Thread-safe, but only
+ * one thread may audit.
+ */
 final class Deposits {
     static final List<String> ACCOUNTS =
             IntStream.range(0, 16).mapToObj(number -> "account-" + number).toList();
@@ -80,7 +83,8 @@ final class Deposits {
     }
 
     /**
-     * Reads the new entries of each account, and trims the older ones. The request queues behind all messages in the mailbox.
+     * Reads the new entries of each account, and trims the older ones. The request queues behind all messages in the
+     * mailbox.
      *
      * @return whether all accounts have answered
      */

@@ -18,8 +18,8 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 @NeedsNetworks
 class FaultsIT {
     /**
-     * A starved machine must not add faults of its own. With the defaults, a pause of 5 s would be a freeze. A commit that takes 2 s would be an
-     * outage, in which calls return from memory, and a kill may lose such calls.
+     * A starved machine must not add faults of its own. With the defaults, a pause of 5 s would be a freeze. A commit
+     * that takes 2 s would be an outage, in which calls return from memory, and a kill may lose such calls.
      */
     private static final String[] SETTINGS = {
         "--dispatch.cluster.failure-detection=10s", "--dispatch.store.acknowledge=stored"

@@ -9,7 +9,10 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.util.Properties;
 import java.util.logging.Logger;
 
-/** A JDBC driver that wraps each connection of the real driver in a {@link FaultyConnection}. The pool creates it by its name. */
+/**
+ * A JDBC driver that wraps each connection of the real driver in a {@link FaultyConnection}. The pool creates it by its
+ * name.
+ */
 public final class FaultyDriver implements Driver {
     /** The property that delays each login. */
     static final String LOGIN_MILLIS = "login-millis";

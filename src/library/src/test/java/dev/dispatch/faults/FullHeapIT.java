@@ -23,7 +23,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Each instance guards its own heap. An instance that runs out of memory ends, which fails the waits and calls of a test. */
+/**
+ * Each instance guards its own heap. An instance that runs out of memory ends, which fails the waits and calls of a
+ * test.
+ */
 @Nightly
 @NeedsNetworks
 class FullHeapIT {

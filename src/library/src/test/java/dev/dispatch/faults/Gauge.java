@@ -15,7 +15,10 @@ final class Gauge {
     private final ToLongFunction<AccountCluster> reader;
     private final List<Long> samples = new ArrayList<>();
 
-    /** From the third to the last quarter of the samples, a level resource grows at most by {@code percent} plus {@code slack}. */
+    /**
+     * From the third to the last quarter of the samples, a level resource grows at most by {@code percent} plus
+     * {@code slack}.
+     */
     Gauge(String name, int percent, long slack, ToLongFunction<AccountCluster> reader) {
         this.name = name;
         this.percent = percent;

@@ -24,8 +24,8 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * Connects an application to the harness. It takes calls from the standard input, and reports answers and events to the standard output.
- * No fault cuts these pipes, and a line survives a kill. {@link Instance} is the other end.
+ * Connects an application to the harness. It takes calls from the standard input, and reports answers and events to the
+ * standard output. No fault cuts these pipes, and a line survives a kill. {@link Instance} is the other end.
  */
 final class HarnessPipe {
     private static final PrintStream REPORTS = new PrintStream(new FileOutputStream(FileDescriptor.out), true, UTF_8);

@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The process of an application with a {@link HarnessPipe}. As in a container, it has a host name of its own and sees no other process. Thread-safe. */
+/**
+ * The process of an application with a {@link HarnessPipe}. As in a container, it has a host name of its own and sees
+ * no other process. Thread-safe.
+ */
 final class Instance {
     private static final String CONTAINER = "hostname \"$1\"; mount --bind \"$2\" /etc/hosts; shift 2; exec \"$@\"";
     private static final Pattern WARNING = Pattern.compile(" (?:WARN|ERROR) .*\\] d(?:ev)?\\.d\\S+ +: (.*)");
@@ -123,7 +126,9 @@ final class Instance {
                 .join();
     }
 
-    /** The addresses of the members that may hold workers, the oldest first. A new member may not until it is admitted. */
+    /**
+     * The addresses of the members that may hold workers, the oldest first. A new member may not until it is admitted.
+     */
     List<String> members() {
         return List.of(ask("members").split(" "));
     }

@@ -60,7 +60,10 @@ final class InstanceCommand {
                 ShelfApplication.class.getName());
     }
 
-    /** Archives the classes that an instance loads (class data sharing). That needs a training run, so it pays only for many starts. */
+    /**
+     * Archives the classes that an instance loads (class data sharing). That needs a training run, so it pays only for
+     * many starts.
+     */
     static List<String> withClassArchive(Path folder) throws IOException {
         List<String> jars = new ArrayList<>(jars().toList());
         for (String entry : ownClasses().toList()) {

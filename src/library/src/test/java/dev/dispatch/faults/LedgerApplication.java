@@ -38,7 +38,10 @@ import org.springframework.core.ResolvableType;
 import org.springframework.jdbc.core.JdbcTemplate;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The application that suffers the faults, in a process of its own. It reports its turns through the {@link HarnessPipe}. */
+/**
+ * The application that suffers the faults, in a process of its own. It reports its turns through the
+ * {@link HarnessPipe}.
+ */
 @EnableAutoConfiguration
 @Import(Tallies.class)
 class LedgerApplication {

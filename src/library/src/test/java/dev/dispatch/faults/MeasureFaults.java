@@ -11,7 +11,10 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.springframework.util.function.ThrowingSupplier;
 
-/** Prints the table of faults on real processes, and fails if a scenario misses what it must show. Arguments: {@code [RUNS] [matrix] [SETUP...] [SCENARIO...]}. */
+/**
+ * Prints the table of faults on real processes, and fails if a scenario misses what it must show. Arguments:
+ * {@code [RUNS] [matrix] [SETUP...] [SCENARIO...]}.
+ */
 @SuppressWarnings("SystemOut") // the table
 public final class MeasureFaults {
     private static final String MATRIX = "matrix";

@@ -17,7 +17,9 @@ import org.springframework.boot.convert.DurationStyle;
 /** The program behind {@code bin/measure soak}. Its exit code is 1 after a violation, and 2 after a wrong argument. */
 @SuppressWarnings("SystemOut") // the report
 public final class MeasureSoak {
-    /** Keys are deleted ten minutes after their expiry. In a shorter run, their table can still grow in the second half. */
+    /**
+     * Keys are deleted ten minutes after their expiry. In a shorter run, their table can still grow in the second half.
+     */
     private static final Duration SHORTEST_FOR_LEVELS = Duration.ofMinutes(40);
 
     private MeasureSoak() {}

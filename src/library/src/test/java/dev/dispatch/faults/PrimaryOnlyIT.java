@@ -150,7 +150,10 @@ class PrimaryOnlyIT {
         }
     }
 
-    /** Records the rows of sessions that have never moved a mark. Marks become slow, so that a save is nearly always between its marks and its rows. */
+    /**
+     * Records the rows of sessions that have never moved a mark. Marks become slow, so that a save is nearly always
+     * between its marks and its rows.
+     */
     private static void recordRowsWithoutMarks(Instance instance) {
         instance.ask("execute CREATE TABLE unmarked (name TEXT)");
         String trigger = "execute CREATE TRIGGER %1$s_%2$s AFTER %2$s ON dispatch_%1$s FOR EACH ROW %3$s";

@@ -67,7 +67,9 @@ record ProcessFaults(Run run, Cluster cluster, Row row) {
         cluster.stop(List.of(victim));
     }
 
-    /** Starts one more instance, and returns while workers move to it. The victim is the master, or the new instance. */
+    /**
+     * Starts one more instance, and returns while workers move to it. The victim is the master, or the new instance.
+     */
     private Instance joinAndChooseVictim() throws IOException {
         Instance fresh = cluster.start(cluster.network().add());
         cluster.await(
@@ -150,7 +152,10 @@ record ProcessFaults(Run run, Cluster cluster, Row row) {
         thaw(victim);
     }
 
-    /** Until the others could take the instance for dead. The freeze hits one attempt between its grant and its first line. */
+    /**
+     * Until the others could take the instance for dead. The freeze hits one attempt between its grant and its first
+     * line.
+     */
     void freezeLong() throws IOException {
         Instance victim = run.victim();
         boolean isStalled = Boolean.parseBoolean(victim.ask("stall-turn"));

@@ -19,7 +19,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
-/** One fault on a whole cluster, and what must hold after it. Each fault leaves the cluster whole again. Limits are in seconds. */
+/**
+ * One fault on a whole cluster, and what must hold after it. Each fault leaves the cluster whole again. Limits are in
+ * seconds.
+ */
 final class Run {
     /** A killed instance closes its connections, so the others notice at once. */
     static final int AFTER_KILL = 2;
@@ -105,13 +108,19 @@ final class Run {
         }
     }
 
-    /** Records when turns and calls went on. Both may be silent one second longer, as the last turn can precede the fault. */
+    /**
+     * Records when turns and calls went on. Both may be silent one second longer, as the last turn can precede the
+     * fault.
+     */
     void wentOnAfter(long millis, int limit) {
         row.add(GOES_ON, millis, limit);
         silenceLimit = Math.max(NO_PAUSE, limit + 1);
     }
 
-    /** Tests the checks: the application acknowledges one update without its entry, and another one with its entry twice. */
+    /**
+     * Tests the checks: the application acknowledges one update without its entry, and another one with its entry
+     * twice.
+     */
     void plantWrongUpdates() {
         Instance instance = cluster.instances().get(0);
         for (int copies : List.of(0, 2)) {
@@ -128,7 +137,10 @@ final class Run {
         silenceLimit = Integer.MAX_VALUE;
     }
 
-    /** Compares what was acknowledged with what the instances hold and the store gets, and looks at all turns since the last check. */
+    /**
+     * Compares what was acknowledged with what the instances hold and the store gets, and looks at all turns since the
+     * last check.
+     */
     void check() throws IOException {
         awaitGoingOn(cluster.awaitWhole(), List.of(cluster.instances()));
         long until = currentTimeMillis();
@@ -184,7 +196,10 @@ final class Run {
         }
     }
 
-    /** Waits until one side has begun a turn of each worker and acknowledged a change, all after some time. Returns that side. */
+    /**
+     * Waits until one side has begun a turn of each worker and acknowledged a change, all after some time. Returns that
+     * side.
+     */
     List<Instance> awaitWinner(long since, List<List<Instance>> sides) {
         cluster.await(
                 "one side went on", () -> sides.stream().anyMatch(side -> wentOnAt(since, side) != Long.MAX_VALUE));

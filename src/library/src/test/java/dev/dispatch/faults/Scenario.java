@@ -11,7 +11,10 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.springframework.util.function.ThrowingConsumer;
 
-/** The faults. Those of the matrix run on each setup that has enough instances. Each of the others has a cluster of its own. */
+/**
+ * The faults. Those of the matrix run on each setup that has enough instances. Each of the others has a cluster of its
+ * own.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // no field ever changes
 enum Scenario {
     ANSWER_LOST(2, run -> run.database().breakCommits(Fault.ANSWER_LOST)),

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 
 /** Faults that one cluster suffers one after the other. */
 record Series(Setup setup, List<Scenario> scenarios) {
-    /** A busy fault holds the write lock, so that it has the processors for itself. Other faults mostly wait, and run side by side. */
+    /**
+     * A busy fault holds the write lock, so that it has the processors for itself. Other faults mostly wait, and run
+     * side by side.
+     */
     private static final ReadWriteLock PROCESSORS = new ReentrantReadWriteLock(true);
 
     /** One series for each of these setups of the matrix, and one for each scenario outside the matrix. */

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The store is away only if the database fails or does not answer. Triggers make statements as slow as large data would. */
+/**
+ * The store is away only if the database fails or does not answer. Triggers make statements as slow as large data
+ * would.
+ */
 @Nightly
 @NeedsNetworks
 class SlowStoreIT {

@@ -19,7 +19,10 @@ enum SoakFault {
     private static final int MIN_MILLIS = 2_000;
     private static final int MAX_MILLIS = 45_000;
 
-    /** How long the recovery may take. An instance that loses its database twice in a row stays drained for five minutes. */
+    /**
+     * How long the recovery may take. An instance that loses its database twice in a row stays drained for five
+     * minutes.
+     */
     Duration patience() {
         return this == CUT_OFF_DATABASE ? Cluster.PATIENCE.plusMinutes(5) : Cluster.PATIENCE;
     }

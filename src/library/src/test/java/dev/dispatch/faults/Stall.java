@@ -18,7 +18,9 @@ final class Stall {
         }
     }
 
-    /** Returns whether a thread has stopped at the line within a second. An instance may own no worker that takes turns. */
+    /**
+     * Returns whether a thread has stopped at the line within a second. An instance may own no worker that takes turns.
+     */
     boolean catchNext() {
         caught.set(new CompletableFuture<>());
         return caught.get().completeOnTimeout(false, 1, TimeUnit.SECONDS).join();

@@ -12,13 +12,19 @@ import java.util.stream.Stream;
 
 /** The turns that the instances of a cluster have reported. Thread-safe. */
 final class Turns {
-    /** A turn that was granted before a cut may begin this long after it. Like a running turn, it may be repeated on the other side. */
+    /**
+     * A turn that was granted before a cut may begin this long after it. Like a running turn, it may be repeated on the
+     * other side.
+     */
     static final long GRACE_MILLIS = 1_000;
 
     private final Map<String, List<Attempt>> attempts = new HashMap<>();
     private final Map<Attempt, Long> ends = new HashMap<>();
 
-    /** {@code number} counts the turns in the state from which the attempt began. No roster grants an attempt before {@code dueAt}. */
+    /**
+     * {@code number} counts the turns in the state from which the attempt began. No roster grants an attempt before
+     * {@code dueAt}.
+     */
     record Attempt(Instance instance, String worker, long number, long dueAt, long begin) {}
 
     /** A call that was acknowledged at {@code time} has returned a state with this number of turns. */
@@ -36,10 +42,12 @@ final class Turns {
     }
 
     /**
-     * Notes that an instance was frozen or cut off, so that the attempts which it had at that time may overlap later ones.
+     * Notes that an instance was frozen or cut off, so that the attempts which it had at that time may overlap later
+     * ones.
      *
-     * <p>The fault can hit an attempt between its grant and its first line, and the attempt then reports its begin late. Such an attempt is the
-     * next one of its worker at that instance, and was due before the fault. It is dated back to the fault, and all checks apply to it there.
+     * <p>The fault can hit an attempt between its grant and its first line, and the attempt then reports its begin
+     * late. Such an attempt is the next one of its worker at that instance, and was due before the fault. It is dated
+     * back to the fault, and all checks apply to it there.
      *
      * @return the attempts that were dated back, as they were reported
      */

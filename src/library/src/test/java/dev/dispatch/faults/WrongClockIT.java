@@ -62,7 +62,10 @@ class WrongClockIT {
         }
     }
 
-    /** Starts two instances. The wall clock of the second one is ahead by so many minutes, and its monotonic clock is right. */
+    /**
+     * Starts two instances. The wall clock of the second one is ahead by so many minutes, and its monotonic clock is
+     * right.
+     */
     private static void openWithWrongClock(AccountCluster cluster, int minutes) throws IOException {
         assumeTrue(Files.exists(Path.of("/usr/bin/faketime")), "needs Debian's package faketime");
         cluster.open(1);

@@ -37,10 +37,11 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 
 /**
- * Measures what a burst of turns does to the application's own queries, with default settings on PostgreSQL. The arguments are the number of
- * workers and the steps of a turn, for one kind or two: {@code 1000 tx:500}, or {@code 300 http:1000,query:500 3000 query:1,http:1000}. The
- * numbers are milliseconds; {@code raw} is a query without Spring, and {@code async} is one on another thread. With a
- * last argument such as {@code 8}, the application holds that many of its ten connections throughout.
+ * Measures what a burst of turns does to the application's own queries, with default settings on PostgreSQL. The
+ * arguments are the number of workers and the steps of a turn, for one kind or two: {@code 1000 tx:500}, or {@code 300
+ * http:1000,query:500 3000 query:1,http:1000}. The numbers are milliseconds; {@code raw} is a query without Spring, and
+ * {@code async} is one on another thread. With a last argument such as {@code 8}, the application holds that many of
+ * its ten connections throughout.
  */
 public final class MeasurePool {
     private MeasurePool() {}

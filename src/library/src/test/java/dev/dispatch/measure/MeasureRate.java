@@ -19,8 +19,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
 /**
- * Measures {@code rate=100} with three processes: two start, a third joins, one is killed, and another one stops gracefully. The arguments
- * are the number of rosters with workers, up to 53, and the process to kill, from 0 to 2: {@code 53 0}. The workers are always due.
+ * Measures {@code rate=100} with three processes: two start, a third joins, one is killed, and another one stops
+ * gracefully. The arguments are the number of rosters with workers, up to 53, and the process to kill, from 0 to 2:
+ * {@code 53 0}. The workers are always due.
  */
 public final class MeasureRate {
     private static final String BEGIN = "Begin ";

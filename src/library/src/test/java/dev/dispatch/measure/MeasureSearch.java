@@ -112,7 +112,10 @@ public final class MeasureSearch {
                 "%s: %d found in %.0f ms; turns up to %d ms late%n", filter.state(), found, millis, lateness.get());
     }
 
-    /** Prints for how long the search of one roster occupies its partition thread. The first call includes the warm-up of the JVM. */
+    /**
+     * Prints for how long the search of one roster occupies its partition thread. The first call includes the warm-up
+     * of the JVM.
+     */
     private static void measureProcessorTime(KindClient<?> kind, Filter filter) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long[] ids = Stream.of(threads.dumpAllThreads(false, false, 0))

@@ -25,7 +25,8 @@ final class MeasuredInstance {
     }
 
     /**
-     * Starts a JVM with the class path of this one, and waits until it is {@link #READY}. It is killed when this JVM ends.
+     * Starts a JVM with the class path of this one, and waits until it is {@link #READY}. It is killed when this JVM
+     * ends.
      *
      * @param output gets all its other lines
      * @param arguments the options of the JVM, the main class, and its arguments

@@ -13,7 +13,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that the answers to the calls for a name, and the worker in the end, fit one history in which each call took effect once at most. */
+/**
+ * Checks that the answers to the calls for a name, and the worker in the end, fit one history in which each call took
+ * effect once at most.
+ */
 final class CallChecker {
 
     private static final int ABSENT = -1;

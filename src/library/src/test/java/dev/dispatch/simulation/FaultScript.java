@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Faults that are aimed at the owner of a busy roster, and timed to bring out a {@link PlantedBug}. Random faults need hundreds of schedules for
- * some bugs. A script needs only a few, whatever the seeds are.
+ * Faults that are aimed at the owner of a busy roster, and timed to bring out a {@link PlantedBug}. Random faults need
+ * hundreds of schedules for some bugs. A script needs only a few, whatever the seeds are.
  */
 enum FaultScript {
     CRASH_OF_ALL(1, 0, Fault.CRASH_OF_ALL),
@@ -85,10 +85,16 @@ enum FaultScript {
         }
     },
 
-    /** Exchanges time out and are repeated. Turns become overdue meanwhile, so one exchange ends an attempt and begins the next. */
+    /**
+     * Exchanges time out and are repeated. Turns become overdue meanwhile, so one exchange ends an attempt and begins
+     * the next.
+     */
     REPEATED_EXCHANGES(2, 40_000, Fault.LOST_BACKUPS),
 
-    /** The owner crashes while it saves rows of the outbox. Its commit arrives in the next epoch, so the store refuses it. */
+    /**
+     * The owner crashes while it saves rows of the outbox. Its commit arrives in the next epoch, so the store refuses
+     * it.
+     */
     REFUSED_SAVE_OF_OUTBOX(2, 3_000, Fault.MIGRATION, Fault.CRASH, Fault.LATE_COMMITS) {
         @Override
         void afterFirstFault(WorkerSimulation world) {
@@ -106,7 +112,9 @@ enum FaultScript {
         }
     },
 
-    /** The backup misses a change. Then the owner crashes during a commit, so the promoted backup is behind the store. */
+    /**
+     * The backup misses a change. Then the owner crashes during a commit, so the promoted backup is behind the store.
+     */
     STALE_BACKUP_TAKES_OVER(2, 6_000, Fault.LOST_BACKUPS, Fault.CRASH) {
         @Override
         void afterFirstFault(WorkerSimulation world) {
@@ -130,7 +138,10 @@ enum FaultScript {
         }
     },
 
-    /** Owner and backup crash during a commit. The callers survive, and repeat their saved calls on a roster that was loaded again. */
+    /**
+     * Owner and backup crash during a commit. The callers survive, and repeat their saved calls on a roster that was
+     * loaded again.
+     */
     RELOAD_DURING_CALLS(5, 1_000, Fault.MIGRATION, Fault.CRASH) {
         @Override
         void afterFirstFault(WorkerSimulation world) {

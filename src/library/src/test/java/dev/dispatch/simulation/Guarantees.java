@@ -10,12 +10,18 @@ record Guarantees(WorkerSimulation world) {
         return !world.database.wentBack;
     }
 
-    /** Whether two attempts of a worker must not overlap. They may in a freeze or a split, or if the roster has lost its memory. */
+    /**
+     * Whether two attempts of a worker must not overlap. They may in a freeze or a split, or if the roster has lost its
+     * memory.
+     */
     boolean keepsAttemptsApart(String name) {
         return !world.cluster.wasSplit && keepsMemory(name);
     }
 
-    /** Whether what the backups have confirmed must stay. It survives one fault, and any number of crashes, unless all copies are lost. */
+    /**
+     * Whether what the backups have confirmed must stay. It survives one fault, and any number of crashes, unless all
+     * copies are lost.
+     */
     boolean keepsMemory(String name) {
         Scenario scenario = world.scenario;
         boolean hasCopy = world.hasCompleteCopy(world.key(name));
@@ -25,7 +31,10 @@ record Guarantees(WorkerSimulation world) {
         return hasCopy && !world.cluster.wasSplit && keepsCommits();
     }
 
-    /** Whether an acknowledged call must stay. {@code wasInOutage} says that an instance reported calls as not durable during the call. */
+    /**
+     * Whether an acknowledged call must stay. {@code wasInOutage} says that an instance reported calls as not durable
+     * during the call.
+     */
     boolean keepsCall(String name, boolean wasInOutage) {
         boolean hasOneFault = world.scenario.hasOneFault();
         return switch (world.scenario.mode()) {
@@ -45,7 +54,10 @@ record Guarantees(WorkerSimulation world) {
         return mayHaveMerged() || world.cluster.hadGap;
     }
 
-    /** Whether a message must stay once it is acknowledged or committed, in its order, and with the outcome that its caller has seen. */
+    /**
+     * Whether a message must stay once it is acknowledged or committed, in its order, and with the outcome that its
+     * caller has seen.
+     */
     boolean keepsMessage(SimulatedMessage message) {
         String target = message.target.name();
         if (!message.isRelayed()) {
@@ -59,7 +71,10 @@ record Guarantees(WorkerSimulation world) {
         return !message.isRelayed() || keepsOutboxAndKeys();
     }
 
-    /** Whether each first state begins only one worker. A row of the outbox that has come back can create an ended worker again. */
+    /**
+     * Whether each first state begins only one worker. A row of the outbox that has come back can create an ended
+     * worker again.
+     */
     boolean createsOnce(Target target) {
         return !target.mayEnd() || keepsOutboxAndKeys();
     }

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the {@link Journal} of each replica and of each checkpoint. It learns of a commit only from the state that a worker has afterwards. */
+/**
+ * Keeps the {@link Journal} of each replica and of each checkpoint. It learns of a commit only from the state that a
+ * worker has afterwards.
+ */
 final class Journals {
 
     private final WorkerSimulation world;

@@ -91,7 +91,10 @@ final class MessageChecker {
         return withoutWorker.contains(message);
     }
 
-    /** Leaves out the receivers that may end, because a terminate in the outbox lets the rows before it exceed the limit. */
+    /**
+     * Leaves out the receivers that may end, because a terminate in the outbox lets the rows before it exceed the
+     * limit.
+     */
     private void checkBound(SimulatedReplica replica) {
         WorkerRoster roster = replica.roster();
         int size = roster == null
@@ -240,7 +243,10 @@ final class MessageChecker {
                 .forEach(this::checkCause);
     }
 
-    /** A call has returned the state after its own message or, for a repeat, a committed state. A failure leaves neither effect nor dead letter. */
+    /**
+     * A call has returned the state after its own message or, for a repeat, a committed state. A failure leaves neither
+     * effect nor dead letter.
+     */
     private void checkReply(SimulatedMessage message, MessageCensus census) {
         Origin returned = message.returned;
         boolean isTrue =

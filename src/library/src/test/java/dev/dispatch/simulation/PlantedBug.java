@@ -25,12 +25,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Breaks one rule of the product from outside, to show that the checks notice it. {@link MessageBugs} breaks the rules of messages. */
+/**
+ * Breaks one rule of the product from outside, to show that the checks notice it. {@link MessageBugs} breaks the rules
+ * of messages.
+ */
 enum PlantedBug {
     NONE(null, null, 0),
     /** Save: a commit does not check the stored mark. */
     SAVE_IGNORES_MARK(Invariant.STORED_STATE_STAYS, FaultScript.LATE_COMMITS, 1),
-    /** Save: a commit checks the mark, but not the epoch. So a former owner can commit after the new owner has compared its roster. */
+    /**
+     * Save: a commit checks the mark, but not the epoch. So a former owner can commit after the new owner has compared
+     * its roster.
+     */
     SAVE_IGNORES_EPOCH(Invariant.COMPARED_ROSTER_STAYS_CURRENT, FaultScript.COMMIT_AFTER_TAKEOVER, 2),
     /** Compare: a roster stays although it has not passed through the stored mark. */
     COMPARE_KEEPS_STALE_ROSTER(Invariant.STORE_CATCHES_UP, FaultScript.STALE_BACKUP_TAKES_OVER, 3),

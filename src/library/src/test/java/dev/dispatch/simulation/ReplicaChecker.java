@@ -59,7 +59,10 @@ record ReplicaChecker(WorkerSimulation world) {
         other.living().forEach(worker -> checkWinner(worker, present, reversed.find(worker.name())));
     }
 
-    /** A worker stays as it is, unless the other side has ended it, has a later namesake, or has a version that is not lower. */
+    /**
+     * A worker stays as it is, unless the other side has ended it, has a later namesake, or has a version that is not
+     * lower.
+     */
     private void checkWinner(WorkerSnapshot worker, Roster otherSide, @Nullable WorkerSnapshot kept) {
         WorkerLookupResult found = otherSide.lookUp(worker.name());
         WorkerSnapshot rival = found.worker();
@@ -77,7 +80,10 @@ record ReplicaChecker(WorkerSimulation world) {
                 () -> "%s and %s give %s".formatted(describe(worker), describe(rival), describe(kept)));
     }
 
-    /** The larger side wins a merge, because the turns of a smaller one only count their versions up, while all others take the time. */
+    /**
+     * The larger side wins a merge, because the turns of a smaller one only count their versions up, while all others
+     * take the time.
+     */
     void checkVersion(Exchange exchange, List<WorkerSnapshot> before, Roster after) {
         for (WorkerSnapshot old : before) {
             WorkerSnapshot worker = after.find(old.name());

@@ -16,7 +16,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Checks each commit to the store: a stored state is only ever replaced by one that was made from it, and an ended worker never returns. */
+/**
+ * Checks each commit to the store: a stored state is only ever replaced by one that was made from it, and an ended
+ * worker never returns.
+ */
 final class SaveChecker {
 
     private final WorkerSimulation world;
@@ -48,8 +51,8 @@ final class SaveChecker {
     }
 
     /**
-     * An owner that has compared its roster takes turns and answers reads from it. So a save from an earlier epoch must not give the store changes
-     * that this roster lacks.
+     * An owner that has compared its roster takes turns and answers reads from it. So a save from an earlier epoch must
+     * not give the store changes that this roster lacks.
      */
     void markMoved(int key, Mark mark, long epoch) {
         world.owned(key).forEach(replica -> {

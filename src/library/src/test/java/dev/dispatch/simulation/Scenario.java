@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 import org.springframework.util.unit.DataSize;
 
 /**
- * What a seed has chosen for a simulation. It selects only some of the faults and workers, because a busy neighbour can hide a stuck worker.
+ * What a seed has chosen for a simulation. It selects only some of the faults and workers, because a busy neighbour can
+ * hide a stuck worker.
  *
  * @param hasOneFault whether exactly one fault strikes, once
  * @param targets the receivers; empty in a simulation without messages

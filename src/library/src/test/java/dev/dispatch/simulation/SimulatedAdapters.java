@@ -29,7 +29,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Replaces the classes through which the product uses Hazelcast by stubs, which use the member of a simulated instance. */
+/**
+ * Replaces the classes through which the product uses Hazelcast by stubs, which use the member of a simulated instance.
+ */
 @SuppressWarnings({"unchecked", "FutureReturnValueIgnored"}) // the stubs get untyped arguments, and return the futures
 record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
 

@@ -19,7 +19,10 @@ final class SimulatedClocks {
         return errors.getOrDefault(host, 0);
     }
 
-    /** Steps all clocks, so that they are hours apart. In the end none may be behind, because the checks wait for turns that are truly due. */
+    /**
+     * Steps all clocks, so that they are hours apart. In the end none may be behind, because the checks wait for turns
+     * that are truly due.
+     */
     void step(boolean mayBeBehind) {
         errors.put(DATABASE, 0);
         world.instances.forEach(instance -> errors.put(instance.host, 0));

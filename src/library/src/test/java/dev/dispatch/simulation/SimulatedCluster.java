@@ -4,7 +4,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What the masters of Hazelcast do: they admit, promote and remove members, and migrate and repair replicas. Each side of a split has one. */
+/**
+ * What the masters of Hazelcast do: they admit, promote and remove members, and migrate and repair replicas. Each side
+ * of a split has one.
+ */
 final class SimulatedCluster {
 
     static final int TICK_MILLIS = 100;
@@ -100,7 +103,9 @@ final class SimulatedCluster {
         }
     }
 
-    /** A claim waits until each member has accepted it, or is suspected. The new master goes on from the latest view. */
+    /**
+     * A claim waits until each member has accepted it, or is suspected. The new master goes on from the latest view.
+     */
     private void claimMastership(SimulatedMember master) {
         List<SimulatedMember> rest = master.view.without(master::suspects).members();
         if (rest.stream().allMatch(member -> member.isAlive && member.candidate() == master)) {
@@ -123,7 +128,10 @@ final class SimulatedCluster {
         }
     }
 
-    /** Gives a roster an owner at once. Soon after, gives it a backup, moves it off leaving members, or copies it to a backup that lags. */
+    /**
+     * Gives a roster an owner at once. Soon after, gives it a backup, moves it off leaving members, or copies it to a
+     * backup that lags.
+     */
     private void repair(SimulatedMember master, int key) {
         SimulatedMember owner = master.view.owner(key);
         SimulatedMember backup = master.view.backup(key);
@@ -165,7 +173,9 @@ final class SimulatedCluster {
         return heirs;
     }
 
-    /** Makes the first heir the owner, and the second the backup. Backups of earlier operations may still be under way. */
+    /**
+     * Makes the first heir the owner, and the second the backup. Backups of earlier operations may still be under way.
+     */
     private void migrate(SimulatedMember master, int key, List<SimulatedMember> heirs) {
         List<SimulatedMember> from = master.view.replicas().get(key);
         List<SimulatedMember> to = heirs.stream().limit(2).toList();

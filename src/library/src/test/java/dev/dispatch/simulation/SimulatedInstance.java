@@ -50,7 +50,9 @@ final class SimulatedInstance {
     final VirtualTime time;
     final int number;
 
-    /** Faults of the network strike hosts. A new instance can take the host, and so the address, of one that has ended. */
+    /**
+     * Faults of the network strike hosts. A new instance can take the host, and so the address, of one that has ended.
+     */
     final int host;
 
     final UUID process;

@@ -21,7 +21,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** An operation on a roster, as Hazelcast runs it: at the owner, then at the backup. An operation that fails may have run, or may still run. */
+/**
+ * An operation on a roster, as Hazelcast runs it: at the owner, then at the backup. An operation that fails may have
+ * run, or may still run.
+ */
 final class SimulatedInvocation<R extends @Nullable Object> {
 
     private static final int BACKUP_TIMEOUT_MILLIS = 5_000;

@@ -21,7 +21,10 @@ final class SimulatedMember {
 
     SimulatedView view;
 
-    /** How far the clock of its cluster is ahead. That clock starts with the wall clock of the first member, and never steps. */
+    /**
+     * How far the clock of its cluster is ahead. That clock starts with the wall clock of the first member, and never
+     * steps.
+     */
     long clusterSkew;
 
     boolean isAlive = true;

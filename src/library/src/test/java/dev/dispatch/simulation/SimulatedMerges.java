@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What only an instance without a store does: after a split, the smaller cluster joins the larger one, and merges its rosters into it. */
+/**
+ * What only an instance without a store does: after a split, the smaller cluster joins the larger one, and merges its
+ * rosters into it.
+ */
 final class SimulatedMerges implements Gate.MergeProgress {
 
     private static final Comparator<SimulatedMember> RANK = Comparator.<SimulatedMember>comparingInt(

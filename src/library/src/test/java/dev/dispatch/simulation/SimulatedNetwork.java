@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.function.BiPredicate;
 
-/** The links between instances. Like TCP, a link keeps the order of its messages, and holds them while it is cut or one end is frozen. */
+/**
+ * The links between instances. Like TCP, a link keeps the order of its messages, and holds them while it is cut or one
+ * end is frozen.
+ */
 final class SimulatedNetwork {
 
     /** One direction between two instances. */

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The workers of a simulation that take messages. They also take scheduled turns, and send follow-ups from both kinds of attempts. */
+/**
+ * The workers of a simulation that take messages. They also take scheduled turns, and send follow-ups from both kinds
+ * of attempts.
+ */
 final class SimulatedReceivers {
 
     /** How a receiver begins and ends; also its name. */

@@ -19,7 +19,10 @@ final class SimulatedReplica {
     /** Whether this backup has applied an operation after a gap, and waits for a full copy. */
     boolean hasGap;
 
-    /** False if Hazelcast has lost acknowledged operations: this copy descends from an empty partition, or from a backup with a gap. */
+    /**
+     * False if Hazelcast has lost acknowledged operations: this copy descends from an empty partition, or from a backup
+     * with a gap.
+     */
     boolean isComplete;
 
     Journal journal = Journal.EMPTY;

@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 /** Sends messages in all four ways, and pauses, updates and terminates their receivers meanwhile. */
 final class SimulatedSenders {
 
-    /** A key for an absent worker without an initial state needs the store, so the message is refused during an outage. */
+    /**
+     * A key for an absent worker without an initial state needs the store, so the message is refused during an outage.
+     */
     static final String UNCHECKED = "Cannot check the key";
 
     private static final int THREADS = 3;

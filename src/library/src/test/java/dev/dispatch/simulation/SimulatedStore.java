@@ -42,7 +42,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What only an instance with a store has: the real commit loop, relay, gate and member list, connected to the models. */
+/**
+ * What only an instance with a store has: the real commit loop, relay, gate and member list, connected to the models.
+ */
 final class SimulatedStore implements LocalMember, Committer, PermitSource, StoredKeys {
 
     private static final long FLUSH_MILLIS = 15_000;

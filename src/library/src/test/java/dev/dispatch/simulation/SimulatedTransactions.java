@@ -28,8 +28,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits rows of the outbox, not in the order of their ids, and checks their effects. A mail is enlisted once, and finishes with its turn.
- * An account gets any operations, by one transaction at a time. The stamp of a state grows with each operation.
+ * Commits rows of the outbox, not in the order of their ids, and checks their effects. A mail is enlisted once, and
+ * finishes with its turn. An account gets any operations, by one transaction at a time. The stamp of a state grows with
+ * each operation.
  */
 final class SimulatedTransactions {
 

@@ -16,7 +16,10 @@ import net.bytebuddy.dynamic.scaffold.subclass.ConstructorStrategy;
 import net.bytebuddy.implementation.InvocationHandlerAdapter;
 import org.objenesis.ObjenesisHelper;
 
-/** Stubs of classes that cost no more than a proxy. Mockito walks the stack in each call, which takes most of the time of a simulation. */
+/**
+ * Stubs of classes that cost no more than a proxy. Mockito walks the stack in each call, which takes most of the time
+ * of a simulation.
+ */
 final class Stubs {
     private static final Map<Class<?>, Class<?>> SUBCLASSES = new ConcurrentHashMap<>();
 

@@ -18,8 +18,8 @@ import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.util.Assert;
 
 /**
- * Runs events one at a time, and jumps over the time between them. An event may block: it then keeps its thread, and another thread runs
- * the next events. Times are in milliseconds.
+ * Runs events one at a time, and jumps over the time between them. An event may block: it then keeps its thread, and
+ * another thread runs the next events. Times are in milliseconds.
  */
 public final class VirtualTime {
     public static final long START = 1_800_000_000_000L;
@@ -123,7 +123,10 @@ public final class VirtualTime {
         isInBriefEvent = false;
     }
 
-    /** Like {@link #after}, for an action that never blocks. A waiting thread can run it, which saves two switches of threads. */
+    /**
+     * Like {@link #after}, for an action that never blocks. A waiting thread can run it, which saves two switches of
+     * threads.
+     */
     void briefly(long millis, Runnable action) {
         if (!isOver) {
             events.add(new Event(now + millis, order++, action, false, null));

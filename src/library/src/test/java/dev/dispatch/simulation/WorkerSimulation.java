@@ -33,8 +33,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * Runs the real rosters, loops, calls, gates and member lists of an application in virtual time, against models of Hazelcast and the database.
- * A schedule starts a cluster, injects faults under calls, waits for the recovery, and checks what is left. The seed decides everything.
+ * Runs the real rosters, loops, calls, gates and member lists of an application in virtual time, against models of
+ * Hazelcast and the database. A schedule starts a cluster, injects faults under calls, waits for the recovery, and
+ * checks what is left. The seed decides everything.
  */
 final class WorkerSimulation {
 
@@ -372,7 +373,10 @@ final class WorkerSimulation {
         return shuffled;
     }
 
-    /** Adds a line to the trace. It shortens ids and times. It numbers the hashes of marks, because they depend on the random ids of messages. */
+    /**
+     * Adds a line to the trace. It shortens ids and times. It numbers the hashes of marks, because they depend on the
+     * random ids of messages.
+     */
     @SuppressWarnings("AnnotateFormatMethod")
     void log(String format, @Nullable Object... arguments) {
         if (trace != null && !time.isOver()) {

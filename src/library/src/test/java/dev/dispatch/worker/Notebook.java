@@ -8,7 +8,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A receiver whose state is the texts of its messages, one after the other. A scheduled turn adds a dot. Names that begin with "?" have no initial state. */
+/**
+ * A receiver whose state is the texts of its messages, one after the other. A scheduled turn adds a dot. Names that
+ * begin with "?" have no initial state.
+ */
 final class Notebook implements Receiver<String, Notebook.Note> {
 
     record Note(String text, @Nullable String idempotencyKey) implements WorkerMessage<String> {

@@ -23,7 +23,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** An application that runs with and without Dispatch, on each version of Spring Boot, and prints its {@link Inventory}. */
+/**
+ * An application that runs with and without Dispatch, on each version of Spring Boot, and prints its {@link Inventory}.
+ */
 @SpringBootApplication
 @RestController
 public class HostApplication {

@@ -24,7 +24,8 @@ import org.springframework.web.servlet.function.ServerResponse;
 
 /**
  * Adds a journal to the ledger, whose pages get their lines as messages. Transactions and a job also insert their lines
- * into the table {@code lines}. The journal has its own profile, because the ledger also runs on starters without messages.
+ * into the table {@code lines}. The journal has its own profile, because the ledger also runs on starters without
+ * messages.
  */
 @Configuration(proxyBeanMethods = false)
 @Profile("journal")

@@ -12,7 +12,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Instances of the billing example, their PostgreSQL and a client, on a network of their own. Confined to one thread. */
+/**
+ * Instances of the billing example, their PostgreSQL and a client, on a network of their own. Confined to one thread.
+ */
 final class BillingCluster implements AutoCloseable {
     static final String CURL = "curl --no-progress-meter --noproxy '*' --max-time 60";
     static final int PERIOD_SECONDS = 3;

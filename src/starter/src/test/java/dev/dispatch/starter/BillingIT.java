@@ -22,8 +22,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the billing example through faults, with the jar that users get. No expected balance comes from a worker: the payments are those that the
- * provider has sent, and the renewals are the rows in the table of invoices.
+ * Runs the billing example through faults, with the jar that users get. No expected balance comes from a worker: the
+ * payments are those that the provider has sent, and the renewals are the rows in the table of invoices.
  */
 @NeedsNetworks
 @Nightly
@@ -121,7 +121,9 @@ class BillingIT {
         awaitProgress("the kill of all instances", 1, provider);
     }
 
-    /** Waits until so many instances act, and then for new payments, a new invoice of each customer, and a new report. */
+    /**
+     * Waits until so many instances act, and then for new payments, a new invoice of each customer, and a new report.
+     */
     private void awaitProgress(String event, int instances, PaymentProvider provider) {
         eventually("the members after " + event, () -> cluster.assertActing(instances));
         Instant now = Instant.now();
@@ -136,7 +138,10 @@ class BillingIT {
         });
     }
 
-    /** Waits until nothing is on its way, so that no duplicate can arrive after the check. A dead letter fails this wait. */
+    /**
+     * Waits until nothing is on its way, so that no duplicate can arrive after the check. A dead letter fails this
+     * wait.
+     */
     private void awaitRest() {
         eventually(
                 "the last messages and invoices",

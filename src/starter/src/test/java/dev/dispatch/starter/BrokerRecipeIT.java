@@ -28,8 +28,8 @@ import org.springframework.web.client.RestClient;
 
 /**
  * Runs the recipe for brokers, as it stands in {@code docs/library/messages.md}, against Kafka. The broker and the
- * application are processes with a class path of their own, so no other test downloads or configures a broker.
- * The consumer has only the settings of the recipe, unless a test sets a wrong one.
+ * application are processes with a class path of their own, so no other test downloads or configures a broker. The
+ * consumer has only the settings of the recipe, unless a test sets a wrong one.
  */
 @Nightly
 class BrokerRecipeIT {

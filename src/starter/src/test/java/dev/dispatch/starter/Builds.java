@@ -43,7 +43,9 @@ final class Builds {
         return List.of(StringUtils.tokenizeToStringArray(commits, ","));
     }
 
-    /** Returns the jar of the latest compatible starter, which is today's if there is no other. CI builds only this one. */
+    /**
+     * Returns the jar of the latest compatible starter, which is today's if there is no other. CI builds only this one.
+     */
     static Path latestCompatibleStarter(Path folder) throws IOException, InterruptedException {
         String commit = CollectionUtils.lastElement(compatibleStarters());
         return commit == null ? Host.JAR : starter(commit, folder);

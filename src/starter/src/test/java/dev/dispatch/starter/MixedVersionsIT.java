@@ -76,7 +76,9 @@ class MixedVersionsIT {
         }
     }
 
-    /** That release has today's tables, so a start that misses the other version joins it later, at its stored address. */
+    /**
+     * That release has today's tables, so a start that misses the other version joins it later, at its stored address.
+     */
     @Test
     void todaysVersionIsRefusedBeside5596eab3() throws Exception {
         try (Program first = start(Builds.starter(RELEASE_WITH_SAME_TABLES, folder), firstPorts)) {

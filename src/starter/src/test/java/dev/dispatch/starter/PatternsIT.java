@@ -22,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Runs all patterns through a kill of one instance, and a kill of all. The checks compare the states of the workers with
- * the requests that the simulated systems have logged.
+ * Runs all patterns through a kill of one instance, and a kill of all. The checks compare the states of the workers
+ * with the requests that the simulated systems have logged.
  */
 @Nightly
 class PatternsIT {

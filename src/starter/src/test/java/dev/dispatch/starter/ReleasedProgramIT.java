@@ -178,7 +178,10 @@ class ReleasedProgramIT {
         return new Release("5596eab3", "com.example.cinema.Cinema", "The cinema is open", Host.JPA.resolve(project));
     }
 
-    /** A further start sells as much again, except that {@code put} replaces its sales, and {@code send} repeats its keys. */
+    /**
+     * A further start sells as much again, except that {@code put} replaces its sales, and {@code send} repeats its
+     * keys.
+     */
     private static void assertAllSold(String output, int starts) {
         assertThat(output.lines().filter(line -> line.matches("(Answers to|Sold by|Receipts) .*")))
                 .as(

@@ -10,7 +10,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.web.client.RestClient;
 
-/** An application with its own PostgreSQL database, which a test starts again and again. Closing kills its processes. */
+/**
+ * An application with its own PostgreSQL database, which a test starts again and again. Closing kills its processes.
+ */
 final class StoredApplication implements AutoCloseable {
     private final int httpPort = FreePorts.first();
     private final String database = PostgresqlServer.shared().createDatabase();

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ErrorHandler;
 
 /**
- * A query that may wait for other centers, run in the background: one run at a time, at most one per interval, and only on
- * demand. All callers share the latest run. A failed run is logged and counted, and retried by a later call. Thread-safe.
+ * A query that may wait for other centers, run in the background: one run at a time, at most one per interval, and only
+ * on demand. All callers share the latest run. A failed run is logged and counted, and retried by a later call.
+ * Thread-safe.
  */
 public final class BackgroundQuery<T> {
     private final String thread;
@@ -19,9 +20,7 @@ public final class BackgroundQuery<T> {
     private @Nullable CompletableFuture<T> latest;
     private long startedAt;
 
-    /**
-     * @param interval shortest time from the start of one run to the start of the next
-     */
+    /** @param interval shortest time from the start of one run to the start of the next */
     public BackgroundQuery(String thread, Duration interval, TaskFailures failures) {
         this.thread = thread;
         this.intervalNanos = interval.toNanos();
@@ -29,8 +28,8 @@ public final class BackgroundQuery<T> {
     }
 
     /**
-     * Returns the latest run, or starts {@code query} if that run is done and was started an interval ago. Fails when the run has taken
-     * longer than {@code timeout}, so that a query that hangs delays its callers only once.
+     * Returns the latest run, or starts {@code query} if that run is done and was started an interval ago. Fails when
+     * the run has taken longer than {@code timeout}, so that a query that hangs delays its callers only once.
      */
     public synchronized CompletableFuture<T> run(Supplier<T> query, Duration timeout) {
         long now = System.nanoTime();

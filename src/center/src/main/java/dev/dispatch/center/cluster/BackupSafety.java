@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Whether every superhero has all its backups. A backup is required only if there is a center to hold it, so a single center is
- * always safe. The check asks every center and can take seconds after a crash, so it runs in the background. While a check is
- * slow, callers get the answer of the previous one.
+ * Whether every superhero has all its backups. A backup is required only if there is a center to hold it, so a single
+ * center is always safe. The check asks every center and can take seconds after a crash, so it runs in the background.
+ * While a check is slow, callers get the answer of the previous one.
  */
 @Component
 public class BackupSafety {
@@ -53,8 +53,9 @@ public class BackupSafety {
     }
 
     /**
-     * The ids of the centers whose superheroes lacked a backup at the last check, or of all if the centers have changed since. Null before
-     * the first answer, and if this center has left. Waits for 50 ms at most, except for the first answer.
+     * The ids of the centers whose superheroes lacked a backup at the last check, or of all if the centers have changed
+     * since. Null before the first answer, and if this center has left. Waits for 50 ms at most, except for the first
+     * answer.
      */
     public @Nullable Set<UUID> unsafe() {
         return unsafe(Duration.ofMillis(last == null ? 500 : 50), Instant.MIN);

@@ -114,8 +114,8 @@ public class Centers {
     }
 
     /**
-     * The present and joining centers, and the last center of each city that has had none for up to 15 minutes. They are in the order of
-     * their cities, so a center keeps its place when it ends or returns.
+     * The present and joining centers, and the last center of each city that has had none for up to 15 minutes. They
+     * are in the order of their cities, so a center keeps its place when it ends or returns.
      */
     public List<Place> places() {
         rememberCities();

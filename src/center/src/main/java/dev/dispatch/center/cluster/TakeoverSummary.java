@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The takeovers with one cause, added up: one center left or was lost and others took over, or one center joined and took over
- * from others.
+ * The takeovers with one cause, added up: one center left or was lost and others took over, or one center joined and
+ * took over from others.
  *
  * @param at when the last superhero took its first turn in its new home
  * @param gapMillis the greatest lateness of their first turns

@@ -22,9 +22,9 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * The latest audit entries of the cluster, for {@code /actuator/auditevents}. The log of a center has all entries of that center; the
- * cluster keeps the last ones, with backups, until its last center stops. Failed logins and refused requests, which anybody can cause,
- * have their own ring buffer, so that they never displace changes. Thread-safe.
+ * The latest audit entries of the cluster, for {@code /actuator/auditevents}. The log of a center has all entries of
+ * that center; the cluster keeps the last ones, with backups, until its last center stops. Failed logins and refused
+ * requests, which anybody can cause, have their own ring buffer, so that they never displace changes. Thread-safe.
  */
 @Component
 @DependsOn("centers") // after a city is claimed, there is a data member to hold the ring buffer
@@ -41,7 +41,10 @@ public class AuditTrail implements AuditEventRepository {
         this.failures = new EventLog<>(hazelcast, FAILURES, "audit", tasks);
     }
 
-    /** Logs the entry, with its parts as fields of a structured log, and shows it to all centers. Waits for no other center. */
+    /**
+     * Logs the entry, with its parts as fields of a structured log, and shows it to all centers. Waits for no other
+     * center.
+     */
     public void add(AuditEntry entry) {
         log.atInfo()
                 .addKeyValue("event.kind", "event")

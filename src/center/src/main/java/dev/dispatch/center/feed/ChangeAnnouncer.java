@@ -18,8 +18,8 @@ import org.springframework.stereotype.Component;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Tells all centers that their pages are out of date, at most ten times a second. Best effort: a page that misses this shows the change
- * with its next regular refresh. Thread-safe.
+ * Tells all centers that their pages are out of date, at most ten times a second. Best effort: a page that misses this
+ * shows the change with its next regular refresh. Thread-safe.
  */
 @Component
 public class ChangeAnnouncer {

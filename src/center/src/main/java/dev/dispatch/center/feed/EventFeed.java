@@ -29,9 +29,9 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * The latest events of the cluster, the same on every center; each center adds its own. Best effort: an event that is written while a
- * center crashes can be lost or duplicated. Events of centers have their own ring buffer, so that the more frequent events of heroes
- * never displace them.
+ * The latest events of the cluster, the same on every center; each center adds its own. Best effort: an event that is
+ * written while a center crashes can be lost or duplicated. Events of centers have their own ring buffer, so that the
+ * more frequent events of heroes never displace them.
  */
 @Component
 @DependsOn("centers") // after a city is claimed, there is a data member to hold the ring buffers
@@ -59,7 +59,8 @@ public class EventFeed {
     }
 
     /**
-     * Returns the latest events, newest first. If a ring buffer does not answer within a second, its part comes from the cache.
+     * Returns the latest events, newest first. If a ring buffer does not answer within a second, its part comes from
+     * the cache.
      *
      * @param limit 1 to {@link #CAPACITY}
      * @param types the types to return; empty for all
@@ -170,7 +171,9 @@ public class EventFeed {
         (CENTER_TYPES.contains(event.type()) ? centerEvents : heroEvents).add(event);
     }
 
-    /** Writes all events, and waits up to two seconds for that: this center may leave the cluster before the next write. */
+    /**
+     * Writes all events, and waits up to two seconds for that: this center may leave the cluster before the next write.
+     */
     @EventListener(ContextClosedEvent.class)
     void flush() {
         CompletableFuture.allOf(heroEvents.flush(), centerEvents.flush()).join();

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.util.ErrorHandler;
 
 /**
- * A ring buffer of events with a local cache, the same on every center. Reads fetch only new events, one read at a time. Best effort: an
- * event that is written while a center crashes can be lost or duplicated. Thread-safe.
+ * A ring buffer of events with a local cache, the same on every center. Reads fetch only new events, one read at a
+ * time. Best effort: an event that is written while a center crashes can be lost or duplicated. Thread-safe.
  *
  * <p>Events must outlive their center, and reach centers that join later, which a topic cannot do. No state depends on
  * them.
@@ -50,7 +50,10 @@ final class EventLog<T> {
         this.query = new BackgroundQuery<>(task, Duration.ZERO, failures);
     }
 
-    /** Adds an event without blocking. Events of 50 ms are written in one batch: each write is an operation with a backup. */
+    /**
+     * Adds an event without blocking. Events of 50 ms are written in one batch: each write is an operation with a
+     * backup.
+     */
     void add(T event) {
         synchronized (unwritten) {
             unwritten.add(event);
@@ -64,7 +67,10 @@ final class EventLog<T> {
         }
     }
 
-    /** Writes the events that still wait for their batch; completes after at most two seconds. Earlier batches may take longer. */
+    /**
+     * Writes the events that still wait for their batch; completes after at most two seconds. Earlier batches may take
+     * longer.
+     */
     CompletableFuture<?> flush() {
         synchronized (unwritten) {
             List<T> events = List.copyOf(unwritten);
@@ -84,7 +90,9 @@ final class EventLog<T> {
                 });
     }
 
-    /** The latest events, newest first. If the ring buffer does not answer within a second, they come from the cache. */
+    /**
+     * The latest events, newest first. If the ring buffer does not answer within a second, they come from the cache.
+     */
     CompletableFuture<List<T>> latest() {
         return query.run(this::read, READ_TIMEOUT).exceptionally(failure -> cached());
     }

@@ -12,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import org.springframework.stereotype.Component;
 
 /**
- * Counts the superheroes for the cards, their total and its chart. It asks the rosters, because the reports of the centers do not add up:
- * they are of different moments, and miss the heroes of a lost center until its successors report. Thread-safe.
+ * Counts the superheroes for the cards, their total and its chart. It asks the rosters, because the reports of the
+ * centers do not add up: they are of different moments, and miss the heroes of a lost center until its successors
+ * report. Thread-safe.
  */
 @Component
 public class HeroCounter {

@@ -24,8 +24,9 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * The last 15 minutes of every center, the same on every center. Read in the background, and only on demand. Each center has one sample per
- * window, and updates the sample from its own reports. At the end of a window, it also writes the total of all heroes.
+ * The last 15 minutes of every center, the same on every center. Read in the background, and only on demand. Each
+ * center has one sample per window, and updates the sample from its own reports. At the end of a window, it also writes
+ * the total of all heroes.
  */
 @Component
 @DependsOn("centers") // after a city is claimed, there is a data member to hold the map
@@ -52,7 +53,9 @@ public class History {
     /** One entry for each city and window. */
     private final IMap<String, Sample> samples;
 
-    /** The number of all heroes by window. A map of its own, because older centers would draw a sample as another city. */
+    /**
+     * The number of all heroes by window. A map of its own, because older centers would draw a sample as another city.
+     */
     private final IMap<Long, Long> totals;
 
     private final HeroCounter counter;
@@ -86,7 +89,10 @@ public class History {
         this.fallsQuery = new BackgroundQuery<>("falls", Duration.ofMillis(500), failures);
     }
 
-    /** Returns the cached timeline. If it is stale or a slow center is missing, waits for a read, which times out after half a second. */
+    /**
+     * Returns the cached timeline. If it is stale or a slow center is missing, waits for a read, which times out after
+     * half a second.
+     */
     public Timeline latest() {
         long window = latestWindow();
         if (window == cached.window() && cached.isComplete()) {

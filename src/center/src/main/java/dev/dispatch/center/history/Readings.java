@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.springframework.stereotype.Component;
 
 /**
- * The latest points of the charts, which cannot wait for the end of a window. They come from the data of the cards. This center keeps one
- * for each second of the last minute in which somebody looked at its charts. Thread-safe.
+ * The latest points of the charts, which cannot wait for the end of a window. They come from the data of the cards.
+ * This center keeps one for each second of the last minute in which somebody looked at its charts. Thread-safe.
  */
 @Component
 public class Readings {

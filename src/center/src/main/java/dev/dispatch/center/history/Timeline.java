@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  */
 public record Timeline(long window, SortedMap<String, List<Sample>> samples, Map<Long, Long> heroes) {
     /**
-     * The present figures of a running center. Centers do not announce falls and lateness, so these are those of the latest window. A
-     * takeover since then adds its lateness at once.
+     * The present figures of a running center. Centers do not announce falls and lateness, so these are those of the
+     * latest window. A takeover since then adds its lateness at once.
      */
     public Sample current(Center center, long heroesThere) {
         Optional<Sample> latest = samples.getOrDefault(center.city(), List.of()).stream()

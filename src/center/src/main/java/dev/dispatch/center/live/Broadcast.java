@@ -39,10 +39,16 @@ class Broadcast {
     private @Nullable Long requestedAt;
     private long startedAt;
 
-    /** When the first refresh since the last successful one began, which may still wait for a thread; null if the section is up to date. */
+    /**
+     * When the first refresh since the last successful one began, which may still wait for a thread; null if the
+     * section is up to date.
+     */
     private volatile @Nullable Long dueSince;
 
-    /** What a viewer shows. A refresh sends the changes to viewers of the latest section, and the whole section to all others. */
+    /**
+     * What a viewer shows. A refresh sends the changes to viewers of the latest section, and the whole section to all
+     * others.
+     */
     private enum Shows {
         ITS_PAGE,
         LATEST,
@@ -78,7 +84,10 @@ class Broadcast {
         return cost;
     }
 
-    /** Sets the time of the next refresh, unless it is set. A running refresh does not count, because it may have missed the change. */
+    /**
+     * Sets the time of the next refresh, unless it is set. A running refresh does not count, because it may have missed
+     * the change.
+     */
     synchronized void refreshAt(long time) {
         if (requestedAt == null) {
             requestedAt = time;
@@ -106,8 +115,8 @@ class Broadcast {
     }
 
     /**
-     * Sends the changes to all viewers, and the whole section to new ones, which may have missed a change since their page was
-     * rendered.
+     * Sends the changes to all viewers, and the whole section to new ones, which may have missed a change since their
+     * page was rendered.
      *
      * @param model reads the data of the section
      * @param html renders the section; not called if the model is equal to the latest one

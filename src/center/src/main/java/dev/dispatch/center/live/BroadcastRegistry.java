@@ -39,8 +39,8 @@ import org.springframework.util.Assert;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Keeps one broadcast for each section that has viewers, and refreshes it until they have gone. Clients can subscribe to existing topics, up to
- * a limit. Other subscriptions and SEND get an ERROR frame and a disconnect.
+ * Keeps one broadcast for each section that has viewers, and refreshes it until they have gone. Clients can subscribe
+ * to existing topics, up to a limit. Other subscriptions and SEND get an ERROR frame and a disconnect.
  */
 @Component
 class BroadcastRegistry implements ChannelInterceptor {
@@ -50,7 +50,10 @@ class BroadcastRegistry implements ChannelInterceptor {
     private static final int LOCAL_THREADS = 4;
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
-    /** After a change, the heroes are refreshed this much before the other sections. Meanwhile, the change reaches the feed. */
+    /**
+     * After a change, the heroes are refreshed this much before the other sections. Meanwhile, the change reaches the
+     * feed.
+     */
     private static final Duration HEAD_START = Duration.ofMillis(200);
 
     private final RefreshRate rate = new RefreshRate(System.nanoTime());

@@ -48,10 +48,16 @@ record LiveConfiguration(
     /** A viewer that does not read can block one thread; with more such viewers, others are delayed. */
     private static final int MAX_SEND_THREADS = 200;
 
-    /** A client that hears nothing for twice as long closes the connection, so a page leaves a frozen center after two seconds. */
+    /**
+     * A client that hears nothing for twice as long closes the connection, so a page leaves a frozen center after two
+     * seconds.
+     */
     private static final long HEARTBEAT_MILLIS = 1_000;
 
-    /** Declines the compression of WebSocket frames, which Tomcat does for each viewer. A {@link Push} is compressed once for all of them. */
+    /**
+     * Declines the compression of WebSocket frames, which Tomcat does for each viewer. A {@link Push} is compressed
+     * once for all of them.
+     */
     @Bean
     static WebServerFactoryCustomizer<TomcatServletWebServerFactory> uncompressedFrames() {
         return factory -> factory.addEngineValves(new ValveBase(true) {
@@ -107,7 +113,10 @@ record LiveConfiguration(
                 .addDecoratorFactory(LiveConfiguration::withSendTimeout);
     }
 
-    /** Spring checks the time of a send only when it has another message for the viewer; Tomcat by itself waits for 20 s. */
+    /**
+     * Spring checks the time of a send only when it has another message for the viewer; Tomcat by itself waits for 20
+     * s.
+     */
     private static WebSocketHandler withSendTimeout(WebSocketHandler handler) {
         return new WebSocketHandlerDecorator(handler) {
             @Override

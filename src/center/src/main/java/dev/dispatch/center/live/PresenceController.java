@@ -6,8 +6,8 @@ import org.springframework.web.bind.annotation.CrossOrigin;
 import org.springframework.web.bind.annotation.GetMapping;
 
 /**
- * Answers plain requests to the path of the WebSocket. Pages send one before they open a WebSocket: browsers limit attempts to open
- * them. {@code HostAndOriginFilter} allows both from the same origins.
+ * Answers plain requests to the path of the WebSocket. Pages send one before they open a WebSocket: browsers limit
+ * attempts to open them. {@code HostAndOriginFilter} allows both from the same origins.
  */
 @Controller
 class PresenceController {

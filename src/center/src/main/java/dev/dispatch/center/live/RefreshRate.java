@@ -30,7 +30,10 @@ final class RefreshRate {
         settledAt = now + SETTLING.toNanos();
     }
 
-    /** Whether to refresh all sections at once, because of a change. Such refreshes use at most 25 % of a core on average. */
+    /**
+     * Whether to refresh all sections at once, because of a change. Such refreshes use at most 25 % of a core on
+     * average.
+     */
     synchronized boolean takeEarlyRefresh(long now, Duration cost) {
         if (!changed || now - nextEarlyAt < 0) {
             return false;
@@ -43,8 +46,8 @@ final class RefreshRate {
     }
 
     /**
-     * The time between two refreshes of each section: half a second, or as long as it takes to use at most 5 % of a core. They use up to
-     * 25 % just after a change, and rather than refresh less often than every two seconds.
+     * The time between two refreshes of each section: half a second, or as long as it takes to use at most 5 % of a
+     * core. They use up to 25 % just after a change, and rather than refresh less often than every two seconds.
      *
      * @param cost of refreshing all sections once
      */

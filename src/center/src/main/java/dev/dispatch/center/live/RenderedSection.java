@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The HTML of a section at one moment, as Turbo Streams of the whole or of the parts that changed. A part is an element with an
- * id as its first attribute, without a descendant of the same kind, such as a table row or a card.
+ * The HTML of a section at one moment, as Turbo Streams of the whole or of the parts that changed. A part is an element
+ * with an id as its first attribute, without a descendant of the same kind, such as a table row or a card.
  */
 final class RenderedSection {
     // an HTML parser (jsoup) takes five times as long for 500 rows: 13 ms instead of 2.5 ms
@@ -32,7 +32,10 @@ final class RenderedSection {
         this.frame = PART.matcher(html).replaceAll(this::extract);
     }
 
-    /** Moves a part out of the frame and returns its placeholder. An item with a nested list stays, as the match ends too early. */
+    /**
+     * Moves a part out of the frame and returns its placeholder. An item with a nested list stays, as the match ends
+     * too early.
+     */
     private String extract(MatchResult found) {
         if (found.group(1).equals("li") && ITEM.matcher(found.group()).results().count() > 1) {
             return Matcher.quoteReplacement(found.group());
@@ -46,8 +49,8 @@ final class RenderedSection {
     }
 
     /**
-     * Turbo Streams of the changed parts. The whole section if something outside of the parts has changed, or if that is shorter.
-     * Empty if nothing has changed.
+     * Turbo Streams of the changed parts. The whole section if something outside of the parts has changed, or if that
+     * is shorter. Empty if nothing has changed.
      */
     String since(RenderedSection before) {
         if (!frame.equals(before.frame)) {

@@ -14,8 +14,8 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import org.springframework.web.servlet.resource.VersionResourceResolver;
 
 /**
- * Serves the page's ES modules under {@code /js/<hash of all modules>/}. With one version for all of them, relative imports lead
- * to the modules of the same version, so that browsers may cache them for a year.
+ * Serves the page's ES modules under {@code /js/<hash of all modules>/}. With one version for all of them, relative
+ * imports lead to the modules of the same version, so that browsers may cache them for a year.
  */
 @Configuration(proxyBeanMethods = false)
 record ScriptConfiguration(ResourcePatternResolver resources) implements WebMvcConfigurer {

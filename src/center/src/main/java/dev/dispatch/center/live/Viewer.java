@@ -9,8 +9,8 @@ import org.springframework.messaging.support.MessageBuilder;
 import org.springframework.util.MimeTypeUtils;
 
 /**
- * One subscription of one session to a topic. Messages arrive in order. A viewer that subscribes with {@code accept-encoding:gzip} gets
- * compressed binary messages.
+ * One subscription of one session to a topic. Messages arrive in order. A viewer that subscribes with
+ * {@code accept-encoding:gzip} gets compressed binary messages.
  */
 record Viewer(String session, String subscription, String topic, boolean decompresses, MessageChannel channel) {
     private static final String GZIP = "gzip";
@@ -18,8 +18,8 @@ record Viewer(String session, String subscription, String topic, boolean decompr
     /**
      * Creates the viewer of a SUBSCRIBE frame with a destination and an id.
      *
-     * @param channel keeps the order of messages to the session. All subscriptions of the session have to share it: Spring confirms
-     *     only one message a session at a time, so that of two queues one would wait forever
+     * @param channel keeps the order of messages to the session. All subscriptions of the session have to share it:
+     *     Spring confirms only one message a session at a time, so that of two queues one would wait forever
      */
     Viewer(StompHeaderAccessor subscribe, MessageChannel channel) {
         this(

@@ -19,11 +19,12 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.stereotype.Component;
 
 /**
- * Up if this center has joined, is not leaving, others can reach it, the cluster has enough centers to take turns and commands, the heroes
- * have been loaded from the store, and their backups have been safe since the join. So a rolling restart may go on when it is up.
+ * Up if this center has joined, is not leaving, others can reach it, the cluster has enough centers to take turns and
+ * commands, the heroes have been loaded from the store, and their backups have been safe since the join. So a rolling
+ * restart may go on when it is up.
  *
- * <p>A center without others is up, too: it can be the first one or the last survivor. So is one whose store fails later: heroes in memory
- * go on. A drained center is up, because it serves requests.
+ * <p>A center without others is up, too: it can be the first one or the last survivor. So is one whose store fails
+ * later: heroes in memory go on. A drained center is up, because it serves requests.
  */
 @Component
 class CenterHealthIndicator extends AbstractHealthIndicator {

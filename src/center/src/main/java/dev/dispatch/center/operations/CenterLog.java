@@ -46,7 +46,10 @@ final class CenterLog {
         readinessChecks.start();
     }
 
-    /** "Ready" means what it means for {@code /readyz}. Spring is ready earlier, for example before the heroes are loaded. */
+    /**
+     * "Ready" means what it means for {@code /readyz}. Spring is ready earlier, for example before the heroes are
+     * loaded.
+     */
     private long logIfReady() {
         if (ProcessShutdown.inProgress()) {
             readinessChecks.stop();

@@ -19,8 +19,8 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * Shuts this center down gracefully, as on SIGTERM: with status 0 on request, and with status 1 if its store or the other centers
- * refuse it after its start.
+ * Shuts this center down gracefully, as on SIGTERM: with status 0 on request, and with status 1 if its store or the
+ * other centers refuse it after its start.
  */
 @Component
 class GracefulExit {
@@ -37,7 +37,10 @@ class GracefulExit {
         this.delay = settings.shutdownDelay();
     }
 
-    /** Gives load balancers time to notice. SIGTERM needs no such delay, because it follows the pause of {@code preStop}. */
+    /**
+     * Gives load balancers time to notice. SIGTERM needs no such delay, because it follows the pause of
+     * {@code preStop}.
+     */
     @EventListener
     void on(InstanceEvent.ShutdownRequested event) {
         if (isRequested.getAndSet(true)) {
@@ -52,7 +55,9 @@ class GracefulExit {
                 .execute(() -> exit(0));
     }
 
-    /** This center stays active during the delay. Without a reservation, others would count on it to take their heroes. */
+    /**
+     * This center stays active during the delay. Without a reservation, others would count on it to take their heroes.
+     */
     private void reserveShutdown() {
         var unused = CompletableFuture.runAsync(() ->
                         instances.control().reserveShutdown(instances.self().id()))

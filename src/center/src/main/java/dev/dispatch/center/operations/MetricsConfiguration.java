@@ -22,7 +22,10 @@ import org.springframework.boot.actuate.info.InfoContributor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The metrics and info of this center; patrol and live updates register their own. None is tagged by hero: there can be a million. */
+/**
+ * The metrics and info of this center; patrol and live updates register their own. None is tagged by hero: there can be
+ * a million.
+ */
 @Configuration(proxyBeanMethods = false)
 class MetricsConfiguration {
     @Bean
@@ -61,7 +64,9 @@ class MetricsConfiguration {
                 Map.of("id", self.id(), "city", self.city(), "url", self.url(), "startedAt", self.startedAt()));
     }
 
-    /** Exports the turn lateness. Rosters count turns into buckets, and Micrometer's histograms take only single values. */
+    /**
+     * Exports the turn lateness. Rosters count turns into buckets, and Micrometer's histograms take only single values.
+     */
     @Bean
     Collector turnLateness(PatrolMetrics patrol, PrometheusRegistry registry) {
         DoubleStream bounds = Lateness.BOUNDS_MILLIS.stream().mapToDouble(millis -> millis / 1e3);

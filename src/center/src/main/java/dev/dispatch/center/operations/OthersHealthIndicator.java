@@ -5,7 +5,10 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.stereotype.Component;
 
-/** {@code ALONE} while this center misses the others. Only the group {@code cluster} fails then: the center works, and a restart would not help. */
+/**
+ * {@code ALONE} while this center misses the others. Only the group {@code cluster} fails then: the center works, and a
+ * restart would not help.
+ */
 @Component
 record OthersHealthIndicator(AloneCheck alone) implements HealthIndicator {
     @Override

@@ -9,7 +9,10 @@ import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExten
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.stereotype.Component;
 
-/** Passes {@code POST /actuator/shutdown} to {@link GracefulExit}. Spring's own operation would ignore the shutdown delay. */
+/**
+ * Passes {@code POST /actuator/shutdown} to {@link GracefulExit}. Spring's own operation would ignore the shutdown
+ * delay.
+ */
 @Component
 @EndpointWebExtension(endpoint = ShutdownEndpoint.class)
 @ConditionalOnAvailableEndpoint(ShutdownEndpoint.class)

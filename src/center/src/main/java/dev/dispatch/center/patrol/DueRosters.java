@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * When each roster of this center is due next, as far as it knows. These are hints: the rosters check deadlines themselves.
- * Beats overlap and complete in any order, so only the report of a roster's latest beat counts. Thread-safe.
+ * When each roster of this center is due next, as far as it knows. These are hints: the rosters check deadlines
+ * themselves. Beats overlap and complete in any order, so only the report of a roster's latest beat counts.
+ * Thread-safe.
  */
 final class DueRosters {
     /**
@@ -32,7 +33,10 @@ final class DueRosters {
     private final Map<Integer, Entry> entries = new HashMap<>();
     private long beats;
 
-    /** Returns which of this center's rosters are due; new ones are at once. Until they answer, they are due again at the next beat. */
+    /**
+     * Returns which of this center's rosters are due; new ones are at once. Until they answer, they are due again at
+     * the next beat.
+     */
     synchronized Beat takeDue(Set<Integer> own, long now, long nextBeatAt) {
         entries.keySet().retainAll(own);
         own.forEach(key -> entries.computeIfAbsent(key, added -> new Entry()));
@@ -65,8 +69,8 @@ final class DueRosters {
     }
 
     /**
-     * Brings deadlines forward, never back: a beat without work is harmless. A roster whose home is another center is new again:
-     * its home was merged from the other side of a split, or its first beat here failed.
+     * Brings deadlines forward, never back: a beat without work is harmless. A roster whose home is another center is
+     * new again: its home was merged from the other side of a split, or its first beat here failed.
      */
     synchronized void update(Map<Integer, RosterQuery.SweepReport> reports) {
         reports.forEach((key, report) -> {

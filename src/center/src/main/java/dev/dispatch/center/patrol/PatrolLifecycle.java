@@ -98,8 +98,8 @@ class PatrolLifecycle implements SmartLifecycle {
     }
 
     /**
-     * The time to the next beat: {@code interval}, because a roster may arrive with overdue turns. An earlier beat that finds nothing due
-     * comes first if the next deadline would otherwise be missed by less than an interval.
+     * The time to the next beat: {@code interval}, because a roster may arrive with overdue turns. An earlier beat that
+     * finds nothing due comes first if the next deadline would otherwise be missed by less than an interval.
      */
     static Duration untilNextBeat(Duration untilDue, Duration interval) {
         boolean isBetweenBeats = untilDue.compareTo(interval) > 0 && untilDue.compareTo(interval.multipliedBy(2)) < 0;

@@ -38,8 +38,9 @@ import org.springframework.stereotype.Component;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Takes the turns that are due in this center's rosters. A beat sends one command to the due rosters that are at home and one to
- * those that are new here, and does not wait for the answers. Missed or duplicate beats are harmless: each roster checks deadlines itself.
+ * Takes the turns that are due in this center's rosters. A beat sends one command to the due rosters that are at home
+ * and one to those that are new here, and does not wait for the answers. Missed or duplicate beats are harmless: each
+ * roster checks deadlines itself.
  */
 @Component
 class PatrolLoop {
@@ -107,7 +108,10 @@ class PatrolLoop {
         }
     }
 
-    /** Backups follow asynchronously, so that a slow one does not delay the next turns. Rosters that have moved away do not answer. */
+    /**
+     * Backups follow asynchronously, so that a slow one does not delay the next turns. Rosters that have moved away do
+     * not answer.
+     */
     private void send(DueRosters.Beat due, Set<Integer> keys, Placement here, @Nullable MembershipView members) {
         long start = System.nanoTime();
         CompletionStage<Map<Integer, TurnReport>> answer = rosters.submit(
@@ -154,8 +158,8 @@ class PatrolLoop {
     }
 
     /**
-     * Returns the delay until the next known deadline; negative if overdue. Adds 1 %, because the cluster's clock can run 1 % slower
-     * than {@link System#nanoTime}, and a beat that comes too early finds nothing due.
+     * Returns the delay until the next known deadline; negative if overdue. Adds 1 %, because the cluster's clock can
+     * run 1 % slower than {@link System#nanoTime}, and a beat that comes too early finds nothing due.
      */
     Duration untilDue() {
         Duration due = Duration.ofMillis(dueRosters.nextDueAt() - clock.millis());

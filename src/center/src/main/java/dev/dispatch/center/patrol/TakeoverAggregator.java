@@ -27,7 +27,10 @@ final class TakeoverAggregator {
     private final Centers centers;
     private final MigrationActivity migrations;
 
-    /** Recent arrivals. Their reason is still open, because the announcement of a shutdown or drain can come after the first roster. */
+    /**
+     * Recent arrivals. Their reason is still open, because the announcement of a shutdown or drain can come after the
+     * first roster.
+     */
     private final Map<UUID, Arrival> arrivals = new HashMap<>();
 
     private final Map<Cause, Arrival> inProgress = new HashMap<>();
@@ -48,8 +51,9 @@ final class TakeoverAggregator {
     }
 
     /**
-     * Removes and returns the takeovers that have not grown since {@code quietSince}, in epoch milliseconds. A takeover from a present
-     * center also waits for the end of the migrations, because seconds can pass between two rosters on a busy machine.
+     * Removes and returns the takeovers that have not grown since {@code quietSince}, in epoch milliseconds. A takeover
+     * from a present center also waits for the end of the migrations, because seconds can pass between two rosters on a
+     * busy machine.
      */
     synchronized List<Takeover> takeCompleted(long quietSince) {
         MembershipView members = centers.instances().membershipView();

@@ -19,7 +19,10 @@ import java.util.Map.Entry;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A change of a roster of heroes. The rules are called {@code kind}, because the names of components are part of the protocol. */
+/**
+ * A change of a roster of heroes. The rules are called {@code kind}, because the names of components are part of the
+ * protocol.
+ */
 public interface HeroCommand<R> extends RosterCommand<R> {
     R run(HeroRoster roster);
 
@@ -29,8 +32,8 @@ public interface HeroCommand<R> extends RosterCommand<R> {
     }
 
     /**
-     * A beat as its center sends it. If it runs at another center, the roster has moved there since, and it does nothing. Backups
-     * replay it as {@link TakeTurns}.
+     * A beat as its center sends it. If it runs at another center, the roster has moved there since, and it does
+     * nothing. Backups replay it as {@link TakeTurns}.
      */
     final class Beat implements EntryProcessor<Integer, Roster, @Nullable TurnReport>, HazelcastInstanceAware {
         private static final long serialVersionUID = 1;
@@ -110,7 +113,10 @@ public interface HeroCommand<R> extends RosterCommand<R> {
         }
     }
 
-    /** Renews the answers to commands of a batch, and answers their sum: how many workers of the batch have been enlisted. */
+    /**
+     * Renews the answers to commands of a batch, and answers their sum: how many workers of the batch have been
+     * enlisted.
+     */
     record RenewBatch(List<UUID> commands, long now) implements HeroCommand<Integer> {
         @Override
         public Integer run(HeroRoster roster) {

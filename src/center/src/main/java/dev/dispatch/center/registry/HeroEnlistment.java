@@ -54,12 +54,14 @@ public class HeroEnlistment {
     }
 
     /**
-     * Enlists 1 to {@link #MAX_BATCH} heroes with generated names, and returns how many. A batch is enlisted in chunks, so it can fail in
-     * the middle; the message says how many are enlisted. Names and commands derive from the key and the count: a repeated batch
-     * goes on where it failed. Rosters remember the commands for at least a minute after the last request with this key has ended.
+     * Enlists 1 to {@link #MAX_BATCH} heroes with generated names, and returns how many. A batch is enlisted in chunks,
+     * so it can fail in the middle; the message says how many are enlisted. Names and commands derive from the key and
+     * the count: a repeated batch goes on where it failed. Rosters remember the commands for at least a minute after
+     * the last request with this key has ended.
      *
      * @param idempotencyKey null if the batch is not to be repeated
-     * @throws InsufficientMemoryException if the heroes that are missing would probably not fit into the memory of the cluster
+     * @throws InsufficientMemoryException if the heroes that are missing would probably not fit into the memory of the
+     *     cluster
      */
     public int enlist(int count, @Nullable String idempotencyKey) {
         if (count < 1 || count > MAX_BATCH) {

@@ -6,7 +6,10 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Generates hero names. There are about ten thousand; an appended number makes them enough for large batches. Thread-safe. */
+/**
+ * Generates hero names. There are about ten thousand; an appended number makes them enough for large batches.
+ * Thread-safe.
+ */
 final class HeroNameGenerator {
     private static final int NUMBERS = 10_000_000;
     private static final int MAX_BACKOFF = 1_023;
@@ -38,8 +41,8 @@ final class HeroNameGenerator {
     }
 
     /**
-     * Tries names until one is free, a plain one first. Each try is a call to another center, so the generator
-     * backs off exponentially from plain names when one was taken.
+     * Tries names until one is free, a plain one first. Each try is a call to another center, so the generator backs
+     * off exponentially from plain names when one was taken.
      *
      * @param attempt returns empty if the name is taken
      */

@@ -30,9 +30,9 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.stereotype.Component;
 
 /**
- * All workers of the cluster, from any center. A command returns once the owner and its backups have executed it. A call to other
- * centers that is not answered within ten seconds throws {@link WorkersUnavailableException}. Commands also throw it while
- * there are too few centers.
+ * All workers of the cluster, from any center. A command returns once the owner and its backups have executed it. A
+ * call to other centers that is not answered within ten seconds throws {@link WorkersUnavailableException}. Commands
+ * also throw it while there are too few centers.
  *
  * <p>A split brain has these corner cases:
  *
@@ -114,13 +114,19 @@ public class HeroRegistry {
         }
     }
 
-    /** Keeps the answers to these commands for as long as if they were executed now, and returns how many workers they have enlisted. */
+    /**
+     * Keeps the answers to these commands for as long as if they were executed now, and returns how many workers they
+     * have enlisted.
+     */
     int renew(List<UUID> commands) {
         HeroCommand.RenewBatch renew = new HeroCommand.RenewBatch(commands, clock.millis());
         return client.change(rosters.all().stream().collect(Collectors.toMap(key -> key, key -> renew)));
     }
 
-    /** Enlists workers whose names are free, and returns how many. A repeated command changes nothing and returns the same. */
+    /**
+     * Enlists workers whose names are free, and returns how many. A repeated command changes nothing and returns the
+     * same.
+     */
     public int enlist(UUID command, List<String> names) {
         long now = clock.millis();
         Map<Integer, HeroCommand.Enlist> commands = new HashMap<>();
@@ -172,7 +178,10 @@ public class HeroRegistry {
                 .map(rosters::locate);
     }
 
-    /** Looks up the living worker of exactly this name, or else its latest tombstone, in one round trip. Ends are kept for one hour. */
+    /**
+     * Looks up the living worker of exactly this name, or else its latest tombstone, in one round trip. Ends are kept
+     * for one hour.
+     */
     public WorkerLookupResult lookUp(String name) {
         return client.lookUp(WorkerName.normalize(name));
     }
@@ -195,8 +204,8 @@ public class HeroRegistry {
     }
 
     /**
-     * A page of the workers whose names contain {@code search}, case-insensitive; of all workers if it is empty. Pages are counted
-     * from 0 and have a size of at least 1.
+     * A page of the workers whose names contain {@code search}, case-insensitive; of all workers if it is empty. Pages
+     * are counted from 0 and have a size of at least 1.
      */
     public WorkerPage page(String search, WorkerOrder order, boolean descending, int page, int size) {
         return pager.page(new WorkerQuery(search, order, descending, null), page, size);

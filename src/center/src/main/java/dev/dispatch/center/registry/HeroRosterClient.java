@@ -16,7 +16,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The client for the rosters of heroes. With {@code dispatch.store.acknowledge=stored}, a command also waits for the store. Thread-safe. */
+/**
+ * The client for the rosters of heroes. With {@code dispatch.store.acknowledge=stored}, a command also waits for the
+ * store. Thread-safe.
+ */
 public final class HeroRosterClient extends RetryingClient {
     public HeroRosterClient(
             Rosters rosters,

@@ -22,9 +22,9 @@ public record PlannedTermination(UUID id, WorkerSelection selection, int count, 
     }
 
     /**
-     * A plan is undone or begun, never both. If a split has let each side decide, the later of these states counts: an undo holds if no
-     * side has terminated the workers yet. A plan is kept for a while after its end, so that neither a late retry of {@link MergeTermination}
-     * nor the other side of a split brings it back.
+     * A plan is undone or begun, never both. If a split has let each side decide, the later of these states counts: an
+     * undo holds if no side has terminated the workers yet. A plan is kept for a while after its end, so that neither a
+     * late retry of {@link MergeTermination} nor the other side of a split brings it back.
      */
     public enum State {
         PLANNED,

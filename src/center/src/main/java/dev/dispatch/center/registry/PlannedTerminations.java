@@ -24,9 +24,10 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * Terminations which are delayed so that they can be undone, from any center. A plan is one entry of a partitioned map, which decides for
- * all rosters. The owner of the entry begins a due plan, terminates the workers, and marks the plan as done. If the owner crashes in between,
- * the next owner repeats this, which is harmless: the selection excludes workers that enlist later.
+ * Terminations which are delayed so that they can be undone, from any center. A plan is one entry of a partitioned map,
+ * which decides for all rosters. The owner of the entry begins a due plan, terminates the workers, and marks the plan
+ * as done. If the owner crashes in between, the next owner repeats this, which is harmless: the selection excludes
+ * workers that enlist later.
  */
 @Component
 public class PlannedTerminations {
@@ -102,7 +103,10 @@ public class PlannedTerminations {
         return known().filter(PlannedTermination::isOpen).toList();
     }
 
-    /** The ids of the terminations that were undone within the last two grace periods. A local read, eventually consistent. */
+    /**
+     * The ids of the terminations that were undone within the last two grace periods. A local read, eventually
+     * consistent.
+     */
     public List<UUID> recentlyUndone() {
         return known().filter(plan -> plan.state() == State.UNDONE)
                 .map(PlannedTermination::id)
@@ -129,7 +133,10 @@ public class PlannedTerminations {
                                 !other.id().equals(id) && other.selection().mayOverlap(plan.selection()));
     }
 
-    /** Executes due plans that this center owns; to be called about twice a second. Does nothing while this center owns no plan. */
+    /**
+     * Executes due plans that this center owns; to be called about twice a second. Does nothing while this center owns
+     * no plan.
+     */
     public void executeDue() {
         if (plans.getLocalMapStats().getOwnedEntryCount() == 0) {
             return;

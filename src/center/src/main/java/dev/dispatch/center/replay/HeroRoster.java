@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A roster whose turns are a pure function of the {@link TurnRules}: the owner and its backups take each turn themselves. */
+/**
+ * A roster whose turns are a pure function of the {@link TurnRules}: the owner and its backups take each turn
+ * themselves.
+ */
 public final class HeroRoster extends Roster {
     private static final long RETRY_MILLIS = 1_000;
 
@@ -44,7 +47,10 @@ public final class HeroRoster extends Roster {
         this.heroes = heroes;
     }
 
-    /** A roster that records its changes for the store. {@code position} must be higher than any position of an earlier roster of the same heroes. */
+    /**
+     * A roster that records its changes for the store. {@code position} must be higher than any position of an earlier
+     * roster of the same heroes.
+     */
     public static HeroRoster stored(long position) {
         HeroRoster roster = new HeroRoster();
         roster.changes = new WriteBehindLog(position);
@@ -85,7 +91,9 @@ public final class HeroRoster extends Roster {
         return merged;
     }
 
-    /** Enlists heroes whose name is free, and returns how many. A repeated command changes nothing and returns the same. */
+    /**
+     * Enlists heroes whose name is free, and returns how many. A repeated command changes nothing and returns the same.
+     */
     public int enlist(UUID command, List<String> names, long now, TurnRules rules) {
         return enlistAbsent(command, names, now, rules::newcomer);
     }
@@ -107,8 +115,8 @@ public final class HeroRoster extends Roster {
      * beat.
      *
      * <p>If the beat comes from a new center, the roster moves there. That needs {@code members}; without them, the
-     * beat does nothing. A center sends them until one of its beats is answered, and again when it finds that it is
-     * not the home.
+     * beat does nothing. A center sends them until one of its beats is answered, and again when it finds that it is not
+     * the home.
      *
      * <p>An exception ends the beat and becomes part of the report, so that one roster does not fail the beats of the
      * others. All replicas stop at the same turn. The due turns are retried a second later.

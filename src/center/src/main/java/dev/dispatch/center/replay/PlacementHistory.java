@@ -47,8 +47,8 @@ final class PlacementHistory {
     }
 
     /**
-     * Moves the roster to another member, and returns the previous placement; null if there was none, or it was the same member
-     * before a merge.
+     * Moves the roster to another member, and returns the previous placement; null if there was none, or it was the
+     * same member before a merge.
      *
      * @param members determine the reason; may be null for the first placement
      */
@@ -81,7 +81,10 @@ final class PlacementHistory {
         return life(Math.max(0, placements.size() - 1 - worker.epoch()), placements.size());
     }
 
-    /** The placements of a worker that is gone: all that began before its end, except those that ended before it enlisted. */
+    /**
+     * The placements of a worker that is gone: all that began before its end, except those that ended before it
+     * enlisted.
+     */
     List<Placement> of(Tombstone tombstone) {
         int end = countUntil(tombstone.at());
         return life(Math.max(0, countUntil(tombstone.enlistedAt()) - 1), end);

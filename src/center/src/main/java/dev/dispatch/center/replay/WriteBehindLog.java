@@ -12,14 +12,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of a center's roster that are not saved in the store yet, in order. It is replicated with the roster, so a new owner saves what
- * the last one did not; saving a change twice is harmless.
+ * The changes of a center's roster that are not saved in the store yet, in order. It is replicated with the roster, so
+ * a new owner saves what the last one did not; saving a change twice is harmless.
  *
- * <p>A living worker is listed by name only, as its present state is saved. If the store is away for long, the list is cleared, and all
- * workers must be saved.
+ * <p>A living worker is listed by name only, as its present state is saved. If the store is away for long, the list is
+ * cleared, and all workers must be saved.
  */
 public final class WriteBehindLog {
-    /** Bounds the memory together with the number of workers: 53 rosters x 65,536 x some 100 bytes = 350 MB per replica. */
+    /**
+     * Bounds the memory together with the number of workers: 53 rosters x 65,536 x some 100 bytes = 350 MB per replica.
+     */
     private static final int CAPACITY = 65_536;
 
     private record Change(String name, @Nullable WorkerSnapshot end) {}
@@ -102,8 +104,8 @@ public final class WriteBehindLog {
     }
 
     /**
-     * Merges two logs. Positions of either are invalid in the result. All workers must be saved: a side whose log overflowed may have
-     * marked living workers of the other side as ended.
+     * Merges two logs. Positions of either are invalid in the result. All workers must be saved: a side whose log
+     * overflowed may have marked living workers of the other side as ended.
      */
     static @Nullable WriteBehindLog merge(@Nullable WriteBehindLog a, @Nullable WriteBehindLog b) {
         if (a == null || b == null) {

@@ -13,8 +13,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The settings that a center has besides its {@link DispatchProperties}. Each can be set in the environment: {@code dispatch.hero.max-wound}
- * is {@code DISPATCH_HERO_MAX_WOUND}.
+ * The settings that a center has besides its {@link DispatchProperties}. Each can be set in the environment:
+ * {@code dispatch.hero.max-wound} is {@code DISPATCH_HERO_MAX_WOUND}.
  *
  * <p>Some settings have corner cases:
  *
@@ -34,7 +34,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param publishedPorts the host ports that are mapped to the HTTP ports of the centers, for example by Docker
  * @param allowedHosts host names besides localhost that requests may address
  * @param trustedProxies addresses and ranges of proxies whose {@code X-Forwarded-*} headers count
- * @param shutdownDelay how long a center still serves after a request to shut down, while it reports that it is not ready
+ * @param shutdownDelay how long a center still serves after a request to shut down, while it reports that it is not
+ *     ready
  */
 @ConfigurationProperties("dispatch")
 public record CenterProperties(
@@ -133,7 +134,8 @@ public record CenterProperties(
     /**
      * Users of identity providers, which Spring's own properties configure.
      *
-     * @param rolesClaim the claim with the role of a user, {@code dispatcher} or {@code viewer}; dots lead into nested objects
+     * @param rolesClaim the claim with the role of a user, {@code dispatcher} or {@code viewer}; dots lead into nested
+     *     objects
      */
     public record Oidc(@DefaultValue("roles") String rolesClaim) {}
 

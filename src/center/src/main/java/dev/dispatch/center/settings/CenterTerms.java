@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The engine's messages as users of a center know them: an instance is a center, and a setting is an environment variable. */
+/**
+ * The engine's messages as users of a center know them: an instance is a center, and a setting is an environment
+ * variable.
+ */
 public final class CenterTerms extends Terms {
     private static final Pattern SETTING = Pattern.compile("\\bdispatch(\\.[a-z][a-z-]*)+");
 

@@ -37,7 +37,8 @@ public final class HttpAddress {
     /**
      * The URL by which browsers reach this center: the configured one, or else that of its bind address.
      *
-     * @param member the address at which other centers reach this one, which counts if this one listens on all addresses
+     * @param member the address at which other centers reach this one, which counts if this one listens on all
+     *     addresses
      */
     public static String url(CenterProperties settings, InetAddress bind, String member, int port) {
         if (settings.publicUrl() != null) {

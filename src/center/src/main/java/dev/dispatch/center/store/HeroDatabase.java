@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The heroes in the store. Several centers may use the same database at once. Times are in milliseconds of the cluster's clock.
- * Every method can throw a {@link StoreException}.
+ * The heroes in the store. Several centers may use the same database at once. Times are in milliseconds of the
+ * cluster's clock. Every method can throw a {@link StoreException}.
  *
  * <p>Rare faults of the store have these effects:
  *
@@ -62,7 +62,10 @@ class HeroDatabase {
 
     private static final int DELETE_SIZE = 100_000;
 
-    /** A loaded roster numbers its changes from the time multiplied by this factor, so they come after all changes of an earlier copy. */
+    /**
+     * A loaded roster numbers its changes from the time multiplied by this factor, so they come after all changes of an
+     * earlier copy.
+     */
     private static final long POSITIONS_PER_MILLI = 1_000;
 
     /** The columns of the state follow these. */
@@ -109,8 +112,9 @@ class HeroDatabase {
     /**
      * Creates or upgrades the tables.
      *
-     * @throws StoreException permanent if the file is not a database or damaged, of another program, of another cluster or of a later version
-     *     of Dispatch, or if it cannot be used for another lasting reason; nothing is changed then
+     * @throws StoreException permanent if the file is not a database or damaged, of another program, of another cluster
+     *     or of a later version of Dispatch, or if it cannot be used for another lasting reason; nothing is changed
+     *     then
      */
     void migrate() {
         if (!database.read(this::isReady)) {
@@ -174,8 +178,8 @@ class HeroDatabase {
     }
 
     /**
-     * Builds a roster. The present state of a hero follows from its row and from the runs of the cluster since then: turns that were due
-     * while the cluster ran are replayed, and the time of an outage is added to deadlines.
+     * Builds a roster. The present state of a hero follows from its row and from the runs of the cluster since then:
+     * turns that were due while the cluster ran are replayed, and the time of an outage is added to deadlines.
      *
      * @param resumes whether turns that were due before the last sign of life of the present run are replayed as well
      */
@@ -203,8 +207,9 @@ class HeroDatabase {
     }
 
     /**
-     * The heroes that a roster needs: all that live, and those that ended within the last hour. Also those that enlisted after
-     * {@code now}, because the clock has gone back since: a new hero of the same name must enlist later than they did.
+     * The heroes that a roster needs: all that live, and those that ended within the last hour. Also those that
+     * enlisted after {@code now}, because the clock has gone back since: a new hero of the same name must enlist later
+     * than they did.
      */
     List<Stored> load(int roster, long now) {
         List<Stored> heroes = new ArrayList<>();
@@ -256,8 +261,8 @@ class HeroDatabase {
     }
 
     /**
-     * Deletes heroes that ended before a time, and the earliest ones if there are more than {@code kept}. Deletes at most 100,000, so that
-     * others can write soon.
+     * Deletes heroes that ended before a time, and the earliest ones if there are more than {@code kept}. Deletes at
+     * most 100,000, so that others can write soon.
      *
      * @param recent heroes that ended since then are always kept
      */

@@ -20,7 +20,9 @@ class HeroStoreConfiguration {
         return config -> config.addMapConfig(new MapConfig(HeroTable.MAP).setBackupCount(MapConfig.MAX_BACKUP_COUNT));
     }
 
-    /** Not used without a store: beans are fixed when the jar is built, and only the settings say whether there is one. */
+    /**
+     * Not used without a store: beans are fixed when the jar is built, and only the settings say whether there is one.
+     */
     @Bean
     DataSource storeConnections(DispatchProperties properties) {
         if (properties.store().url() != null) {

@@ -41,8 +41,9 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.stereotype.Component;
 
 /**
- * The heroes as the {@link WriteBehindLoop} sees them, and the present {@link Run} of the cluster. While that run lasts, each center reports in the
- * store that the cluster is alive, and the oldest one deletes heroes that ended long ago.
+ * The heroes as the {@link WriteBehindLoop} sees them, and the present {@link Run} of the cluster. While that run
+ * lasts, each center reports in the store that the cluster is alive, and the oldest one deletes heroes that ended long
+ * ago.
  */
 @Component
 class HeroTable implements StoreTable {
@@ -127,7 +128,9 @@ class HeroTable implements StoreTable {
         }
     }
 
-    /** Begins the run at its first use, which ends the outage. So the heroes do not catch up the time of a slow start. */
+    /**
+     * Begins the run at its first use, which ends the outage. So the heroes do not catch up the time of a slow start.
+     */
     private Run run() {
         if (run == null) {
             reportingRefusal(() -> {
@@ -152,7 +155,9 @@ class HeroTable implements StoreTable {
         }
     }
 
-    /** Asks the centers, because after a long outage of the store, its last heartbeat is old although the cluster is up. */
+    /**
+     * Asks the centers, because after a long outage of the store, its last heartbeat is old although the cluster is up.
+     */
     private boolean joinOtherCenters() {
         Integer present = numberAtOtherCenters();
         if (present != null) {
@@ -205,8 +210,8 @@ class HeroTable implements StoreTable {
     }
 
     /**
-     * Reports in the store that the cluster is alive. If this center was frozen while the others stopped and started again, it continues in
-     * their run. If the tables or the run are gone, it creates them again.
+     * Reports in the store that the cluster is alive. If this center was frozen while the others stopped and started
+     * again, it continues in their run. If the tables or the run are gone, it creates them again.
      */
     private void heartbeat() {
         database.migrate();

@@ -17,7 +17,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Writes heroes to their table. A late or repeated write is harmless, because an older state never replaces a newer one. */
+/**
+ * Writes heroes to their table. A late or repeated write is harmless, because an older state never replaces a newer
+ * one.
+ */
 final class HeroWriter {
     /** Bounds how long other centers wait to write, and the memory of one save to some 4 MB. */
     static final int SAVE_SIZE = 20_000;
@@ -36,8 +39,8 @@ final class HeroWriter {
     }
 
     /**
-     * A later hero of the name replaces a row, and so does a state of the same hero that is not older. An end by fall or termination is final.
-     * One of unknown cause is not: the hero can live in the other half of a split.
+     * A later hero of the name replaces a row, and so does a state of the same hero that is not older. An end by fall
+     * or termination is final. One of unknown cause is not: the hero can live in the other half of a split.
      */
     static boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
         return next.enlistedAt() == old.enlistedAt()
@@ -46,9 +49,11 @@ final class HeroWriter {
     }
 
     /**
-     * Saves the latest state of each name, {@link #SAVE_SIZE} rows in a transaction. Late and repeated calls are harmless.
+     * Saves the latest state of each name, {@link #SAVE_SIZE} rows in a transaction. Late and repeated calls are
+     * harmless.
      *
-     * @return the rows that the database rejects, such as because of a constraint or a trigger, with the reasons; all others are saved
+     * @return the rows that the database rejects, such as because of a constraint or a trigger, with the reasons; all
+     *     others are saved
      * @throws StoreException if the store fails as a whole, or rejects more than 1,000 rows and accepts none
      */
     Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> workers, Function<Row, @Nullable Object[]> values) {

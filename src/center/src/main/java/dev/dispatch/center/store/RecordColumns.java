@@ -15,7 +15,10 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** The columns of a table that hold a record, one for each component. A new component needs a column of its name in a migration. */
+/**
+ * The columns of a table that hold a record, one for each component. A new component needs a column of its name in a
+ * migration.
+ */
 final class RecordColumns {
     private final List<RecordComponent> components;
     private final Constructor<?> constructor;
@@ -71,7 +74,9 @@ final class RecordColumns {
                 .orElseThrow(() -> new StoreException("Unknown %s %s".formatted(type.getSimpleName(), name), true));
     }
 
-    /** The settings {@code PREFIX_COMPONENT} in which two records differ, with their values; empty if they are equal. */
+    /**
+     * The settings {@code PREFIX_COMPONENT} in which two records differ, with their values; empty if they are equal.
+     */
     String differences(String prefix, Object present, Object former) {
         return components.stream()
                 .filter(component -> !setting(component, present).equals(setting(component, former)))

@@ -3,7 +3,8 @@ package dev.dispatch.center.store;
 import dev.dispatch.center.superhero.TurnRules;
 
 /**
- * The life of a cluster from a cold start until its last center stops. Times are in milliseconds of the cluster's clock.
+ * The life of a cluster from a cold start until its last center stops. Times are in milliseconds of the cluster's
+ * clock.
  *
  * <p>The store records the shift once, so a cold start rewrites no hero. The shift cannot include the loading time,
  * because all centers need the same shift before they load.

@@ -43,14 +43,14 @@ final class RunTable {
     }
 
     /**
-     * Joins the latest run if a center was alive in it within the last 10 s, else starts a new one. All centers of a cold start
-     * get the same run.
+     * Joins the latest run if a center was alive in it within the last 10 s, else starts a new one. All centers of a
+     * cold start get the same run.
      *
      * @param clock read after the lock is acquired: the wait for it can be longer than a silent cluster counts as alive
      * @param rules those of this center
      * @param partitions how many rosters the cluster has
-     * @param resume whether time stood still while no center was up, so that deadlines move by that time; if not, they move only
-     *     back with a clock that went back
+     * @param resume whether time stood still while no center was up, so that deadlines move by that time; if not, they
+     *     move only back with a clock that went back
      * @param acceptRules whether the rules may differ from those of the latest run; a new run starts then
      * @throws StoreException permanent if the rules differ and are not accepted, or if the number of rosters differs
      */

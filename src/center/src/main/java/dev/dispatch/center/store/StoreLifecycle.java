@@ -22,8 +22,9 @@ import org.springframework.stereotype.Component;
 /**
  * Runs the {@link WriteBehindLoop} while this center is a member.
  *
- * <p>The store is opened before this center gets rosters, so a store that refuses the center ends the start without disturbing others.
- * If the store was down at the start, a refusal comes later; it is published as an event, and ends the center then.
+ * <p>The store is opened before this center gets rosters, so a store that refuses the center ends the start without
+ * disturbing others. If the store was down at the start, a refusal comes later; it is published as an event, and ends
+ * the center then.
  */
 @Component
 class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean {

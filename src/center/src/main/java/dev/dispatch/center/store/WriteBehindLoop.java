@@ -18,7 +18,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.springframework.util.ErrorHandler;
 
-/** Saves the rosters of centers. Their truth is in memory, so both sides of a split save, and the later state of a row wins. */
+/**
+ * Saves the rosters of centers. Their truth is in memory, so both sides of a split save, and the later state of a row
+ * wins.
+ */
 final class WriteBehindLoop extends StoreLoop<StoreStatus> {
 
     private static final long PAUSE_MILLIS = 400;
@@ -111,7 +114,9 @@ final class WriteBehindLoop extends StoreLoop<StoreStatus> {
         stored.saveWithoutRecording(findUnsavedInCluster());
     }
 
-    /** The rosters of all centers that have unsaved changes. Empty if this member has ended, or no data member is left. */
+    /**
+     * The rosters of all centers that have unsaved changes. Empty if this member has ended, or no data member is left.
+     */
     private Map<RosterId, UnsavedChanges> findUnsavedInCluster() {
         try {
             Map<RosterId, UnsavedChanges> unsaved = stored.findUnsaved(rosters.all(), 0);

@@ -96,9 +96,11 @@ final class WriteBehindRosters {
     }
 
     /**
-     * Saves the next part of the {@code reported} changes, in batches. It returns between two batches if {@code isLate} says so.
+     * Saves the next part of the {@code reported} changes, in batches. It returns between two batches if {@code isLate}
+     * says so.
      *
-     * @return whether to call again at once. False if no roster has recorded its save, because the next call would only repeat it
+     * @return whether to call again at once. False if no roster has recorded its save, because the next call would only
+     *     repeat it
      */
     boolean saveNext(Map<RosterId, UnsavedChanges> reported, BooleanSupplier isLate) {
         for (RosterId id : new TreeSet<>(reported.keySet())) {
@@ -151,7 +153,9 @@ final class WriteBehindRosters {
         }
     }
 
-    /** Groups the rosters that list all their changes. A group has the changes for one statement, or is a single roster. */
+    /**
+     * Groups the rosters that list all their changes. A group has the changes for one statement, or is a single roster.
+     */
     private List<List<RosterId>> batches(Map<RosterId, UnsavedChanges> reported) {
         Map<RosterId, Long> changed = new TreeMap<>(
                 Comparator.comparing((RosterId id) -> id.compareTo(cursor) <= 0).thenComparing(id -> id));

@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.function.ToLongFunction;
 
 /**
- * The state of a hero. Rosters, the store, the sort orders, the API and the page follow from this definition. CONTRIBUTING.md says how to add a
- * number.
+ * The state of a hero. Rosters, the store, the sort orders, the API and the page follow from this definition.
+ * CONTRIBUTING.md says how to add a number.
  *
  * <p>Rosters keep the components as rows of one array, so no copy or merge can forget a number. The order of components
  * and constants is part of the protocol.
@@ -33,7 +33,10 @@ public record Superhero(int health, Activity activity, int fightsWon, int fights
         activity = Objects.requireNonNullElse(activity, Activity.RESTING);
     }
 
-    /** What a hero did in its last turn; a new hero is resting. Rosters keep the place of a constant, so new ones come last. */
+    /**
+     * What a hero did in its last turn; a new hero is resting. Rosters keep the place of a constant, so new ones come
+     * last.
+     */
     public enum Activity {
         FIGHTING("Fighting Crime"),
         RESTING("Resting");

@@ -7,15 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One turn of a hero. Turns are not stored: a turn is a pure function of the hero, the turn's number and the rules, so they
- * can be replayed.
+ * One turn of a hero. Turns are not stored: a turn is a pure function of the hero, the turn's number and the rules, so
+ * they can be replayed.
  *
  * @param number counted from 1
  * @param dueAt when the turn was due; it may have been taken later
  * @param health after the turn
  */
 public record Turn(int number, Instant dueAt, Outcome outcome, int health) {
-    /** Turns replayed before the requested ones. In so many turns, a hero is at full health at least once, unless it hardly ever rests. */
+    /**
+     * Turns replayed before the requested ones. In so many turns, a hero is at full health at least once, unless it
+     * hardly ever rests.
+     */
     private static final int WARM_UP = 10_000;
 
     /** The result of a turn. The order of the constants is part of the protocol. */
@@ -45,10 +48,11 @@ public record Turn(int number, Instant dueAt, Outcome outcome, int health) {
     }
 
     /**
-     * Replays the last turns of a living hero, newest first. Replays at most some 10,000 turns, unless heroes cannot recover.
+     * Replays the last turns of a living hero, newest first. Replays at most some 10,000 turns, unless heroes cannot
+     * recover.
      *
-     * @return empty if the replay does not end in the hero's present state: some turns were taken under other rules, or the hero has
-     *     lived long and hardly ever rests. The counts are compared only if all turns are replayed
+     * @return empty if the replay does not end in the hero's present state: some turns were taken under other rules, or
+     *     the hero has lived long and hardly ever rests. The counts are compared only if all turns are replayed
      */
     public static List<Turn> last(WorkerSnapshot hero, TurnRules rules, int limit) {
         List<Turn> turns = new ArrayList<>();
@@ -73,8 +77,8 @@ public record Turn(int number, Instant dueAt, Outcome outcome, int health) {
     }
 
     /**
-     * Begins with a hero at full health, some turns before the last ones. Once the hero itself was at full health, the replay equals its
-     * life.
+     * Begins with a hero at full health, some turns before the last ones. Once the hero itself was at full health, the
+     * replay equals its life.
      */
     private static Superhero replay(
             String name, long enlistedAt, int count, TurnRules rules, int limit, List<Turn> turns) {

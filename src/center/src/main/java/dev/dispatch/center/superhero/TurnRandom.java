@@ -3,11 +3,12 @@ package dev.dispatch.center.superhero;
 import java.util.random.RandomGenerator;
 
 /**
- * The SplitMix64 generator (Steele, Lea, Flood 2014), reseeded for each turn from the hero and the turn's number only. A turn
- * therefore ends the same wherever it is taken: on a backup that replays it, on a center that retakes it after a crash, and on
- * both sides of a split brain.
+ * The SplitMix64 generator (Steele, Lea, Flood 2014), reseeded for each turn from the hero and the turn's number only.
+ * A turn therefore ends the same wherever it is taken: on a backup that replays it, on a center that retakes it after a
+ * crash, and on both sides of a split brain.
  *
- * <p>The bounded draws are implemented here because the defaults of {@link RandomGenerator} may differ between JDK versions.
+ * <p>The bounded draws are implemented here because the defaults of {@link RandomGenerator} may differ between JDK
+ * versions.
  */
 public final class TurnRandom implements RandomGenerator {
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;

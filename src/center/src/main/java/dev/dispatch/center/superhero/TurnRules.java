@@ -5,11 +5,12 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * The rules of a hero's turn. With {@code restProbability} the hero rests and regains 1 to {@code maxRecovery} health, up to full
- * health. Otherwise it fights: with {@code winProbability} it wins, else it loses 1 to {@code maxWound} health.
+ * The rules of a hero's turn. With {@code restProbability} the hero rests and regains 1 to {@code maxRecovery} health,
+ * up to full health. Otherwise it fights: with {@code winProbability} it wins, else it loses 1 to {@code maxWound}
+ * health.
  *
- * <p>The owner of a roster and its backups take each turn themselves, instead of sending states. So every method is a pure function, with
- * the same result on every JDK. The components travel with commands, and the store keeps them.
+ * <p>The owner of a roster and its backups take each turn themselves, instead of sending states. So every method is a
+ * pure function, with the same result on every JDK. The components travel with commands, and the store keeps them.
  *
  * @param turnInterval the time between two turns of a hero, at least 1 ms
  * @param restProbability 0 to 1
@@ -48,8 +49,8 @@ public record TurnRules(
     }
 
     /**
-     * Returns when a turn is due, in epoch milliseconds, without outages of the whole cluster. The first turn comes one interval after
-     * the hero enlisted, rounded down.
+     * Returns when a turn is due, in epoch milliseconds, without outages of the whole cluster. The first turn comes one
+     * interval after the hero enlisted, rounded down.
      *
      * @param turn number of turns taken before it
      */
@@ -59,8 +60,8 @@ public record TurnRules(
     }
 
     /**
-     * Rounds milliseconds down to a multiple of a step, so that heroes share deadlines and a roster needs fewer beats. The step divides
-     * the interval evenly. It is at most half a second, and at most an eighth of the interval.
+     * Rounds milliseconds down to a multiple of a step, so that heroes share deadlines and a roster needs fewer beats.
+     * The step divides the interval evenly. It is at most half a second, and at most an eighth of the interval.
      */
     public long roundDown(long millis) {
         long interval = turnInterval.toMillis();

@@ -21,8 +21,8 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.util.UriUtils;
 
 /**
- * The cookies of this cluster in the current request and its response. All ports of a host share their cookies, so the names begin with the
- * cluster's name: other clusters on the host have others.
+ * The cookies of this cluster in the current request and its response. All ports of a host share their cookies, so the
+ * names begin with the cluster's name: other clusters on the host have others.
  */
 @Component
 public class Cookies {
@@ -41,7 +41,10 @@ public class Cookies {
         signatures.setSecureRandom(new SecureRandom());
     }
 
-    /** The name of a cookie. Cookies of https have other names: with the same one, browsers would ignore a cookie that is sent by http. */
+    /**
+     * The name of a cookie. Cookies of https have other names: with the same one, browsers would ignore a cookie that
+     * is sent by http.
+     */
     private String name(String purpose) {
         return (request.isSecure() ? "__Host-" : "") + cluster + "-" + purpose;
     }
@@ -81,8 +84,8 @@ public class Cookies {
     }
 
     /**
-     * Sends a cookie that only centers with this password can write, and all of them can verify. It replaces a session: another center may get
-     * the next request.
+     * Sends a cookie that only centers with this password can write, and all of them can verify. It replaces a session:
+     * another center may get the next request.
      *
      * @return the length of the cookie's value
      */

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.util.UriUtils;
 
 /**
- * A message that the next page shows once. A cookie carries it, because another center may serve that page; it holds a code
- * and a subject instead of text, and the subject is escaped like any other input.
+ * A message that the next page shows once. A cookie carries it, because another center may serve that page; it holds a
+ * code and a subject instead of text, and the subject is escaped like any other input.
  *
  * @param subject the name or number that the text mentions
  * @param undo the id of the planned termination, if the form planned one
@@ -46,7 +46,10 @@ public record FlashMessage(
         return PlannedTerminations.GRACE.toSeconds();
     }
 
-    /** A CSS selector that matches as soon as the live page shows that this message is out of date; null if the message stays true. */
+    /**
+     * A CSS selector that matches as soon as the live page shows that this message is out of date; null if the message
+     * stays true.
+     */
     public @Nullable String until() {
         if (leaving != null) {
             return "#centers:not(:has(#center-%s:not(.lost)))".formatted(leaving);

@@ -19,8 +19,8 @@ public final class HeroPath {
     }
 
     /**
-     * Clients resolve the path segments {@code .} and {@code ..} even if encoded, and some proxies refuse or decode the encoded forms of
-     * other characters, so these names go into the query.
+     * Clients resolve the path segments {@code .} and {@code ..} even if encoded, and some proxies refuse or decode the
+     * encoded forms of other characters, so these names go into the query.
      */
     private static String segment(String name) {
         String encoded = UriUtils.encode(name, StandardCharsets.UTF_8);

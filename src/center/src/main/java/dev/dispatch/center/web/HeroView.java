@@ -18,8 +18,8 @@ import org.springframework.web.util.UriComponentsBuilder;
 import org.springframework.web.util.UriUtils;
 
 /**
- * The search term, sort order and page of a list of heroes, parsed from a query string. The page and STOMP topics accept all
- * parameters; the API accepts neither {@code events} nor {@code number}.
+ * The search term, sort order and page of a list of heroes, parsed from a query string. The page and STOMP topics
+ * accept all parameters; the API accepts neither {@code events} nor {@code number}.
  *
  * @param search part of the names, case-insensitive; empty for all heroes
  * @param page from 0
@@ -41,10 +41,11 @@ public record HeroView(
     }
 
     /**
-     * Reads a view from parameters. Missing ones have defaults, others are ignored. The page's form sends {@code number}, which
-     * counts from 1, instead of {@code page}.
+     * Reads a view from parameters. Missing ones have defaults, others are ignored. The page's form sends
+     * {@code number}, which counts from 1, instead of {@code page}.
      *
-     * @throws IllegalArgumentException if a parameter is malformed or out of range; the message says which and what is allowed
+     * @throws IllegalArgumentException if a parameter is malformed or out of range; the message says which and what is
+     *     allowed
      */
     public static HeroView of(Map<String, String> parameters) {
         Map<String, String> given = new HashMap<>(parameters);
@@ -56,7 +57,10 @@ public record HeroView(
                 EventTypes.parse(parameters.getOrDefault("events", "")));
     }
 
-    /** Returns the first value of each parameter of a query; throws {@link IllegalArgumentException} if its encoding is malformed. */
+    /**
+     * Returns the first value of each parameter of a query; throws {@link IllegalArgumentException} if its encoding is
+     * malformed.
+     */
     public static Map<String, String> parameters(String query) {
         Map<String, String> parameters = UriComponentsBuilder.newInstance()
                 .query(query)

@@ -29,8 +29,8 @@ import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /**
  * Maps exceptions to problem details, or for browsers to the page of {@link ErrorPageController}. Details of some of
- * Spring's exceptions are in {@code messages.properties}. Unexpected exceptions are not handled here: Tomcat logs them and
- * answers 500.
+ * Spring's exceptions are in {@code messages.properties}. Unexpected exceptions are not handled here: Tomcat logs them
+ * and answers 500.
  */
 @ControllerAdvice
 class ProblemDetailsHandler extends ResponseEntityExceptionHandler {

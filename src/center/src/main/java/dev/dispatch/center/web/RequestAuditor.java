@@ -24,7 +24,10 @@ import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.stereotype.Component;
 import org.springframework.util.StringUtils;
 
-/** Adds what the current request does to the {@link AuditTrail}. Does nothing without a password: there are no users then. */
+/**
+ * Adds what the current request does to the {@link AuditTrail}. Does nothing without a password: there are no users
+ * then.
+ */
 @Component
 public class RequestAuditor {
     private static final int MAX_LENGTH = 200;
@@ -60,8 +63,8 @@ public class RequestAuditor {
     }
 
     /**
-     * Adds a failure. Anybody can cause them, so those of each action are rate limited: a burst of 20, then one every ten seconds, with the
-     * number of those that were skipped.
+     * Adds a failure. Anybody can cause them, so those of each action are rate limited: a burst of 20, then one every
+     * ten seconds, with the number of those that were skipped.
      */
     public void addFailure(String user, Action action, String subject) {
         Bucket limit = limits.computeIfAbsent(action, unused -> rateLimit(20, Duration.ofSeconds(10)));

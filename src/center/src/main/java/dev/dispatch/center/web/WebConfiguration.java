@@ -50,7 +50,10 @@ class WebConfiguration {
         };
     }
 
-    /** Spring Boot would decide this when it computes bean definitions at build time, but the jar may run on another JDK. */
+    /**
+     * Spring Boot would decide this when it computes bean definitions at build time, but the jar may run on another
+     * JDK.
+     */
     static void useVirtualThreads(TomcatServletWebServerFactory factory, Environment environment) {
         if (Runtime.version().feature() >= FIRST_JDK_WITH_VIRTUAL_THREADS
                 && environment.getProperty("spring.threads.virtual.enabled", boolean.class, true)) {
@@ -60,8 +63,8 @@ class WebConfiguration {
     }
 
     /**
-     * Takes client, scheme and port from the {@code X-Forwarded-*} headers of these proxies. Not the host: a page of a rebound DNS name
-     * could send that header from a browser beside the proxy.
+     * Takes client, scheme and port from the {@code X-Forwarded-*} headers of these proxies. Not the host: a page of a
+     * rebound DNS name could send that header from a browser beside the proxy.
      */
     static RemoteIpValve forwardedHeaders(List<String> proxies) {
         RemoteIpValve valve = new RemoteIpValve();
@@ -88,7 +91,10 @@ class WebConfiguration {
         return proxy.contains("/") ? proxy : proxy + (proxy.contains(":") ? "/128" : "/32");
     }
 
-    /** There are no uploads, JSPs or files to serve, so Tomcat does not use its folders. A killed process would leave them behind. */
+    /**
+     * There are no uploads, JSPs or files to serve, so Tomcat does not use its folders. A killed process would leave
+     * them behind.
+     */
     private static void deleteTemporaryFolders(Context context) {
         deleteIfTemporary(new File(context.getDocBase()));
         context.setDocBase(null);
@@ -99,7 +105,10 @@ class WebConfiguration {
         });
     }
 
-    /** Deletes a folder that Spring Boot has created for Tomcat. Others, such as "public" or a configured folder, belong to the user. */
+    /**
+     * Deletes a folder that Spring Boot has created for Tomcat. Others, such as "public" or a configured folder, belong
+     * to the user.
+     */
     static void deleteIfTemporary(File folder) {
         File parent = folder.getAbsoluteFile().getParentFile();
         boolean isTemporary = folder.getName().matches("tomcat(-docbase)?\\.\\d+\\..+")

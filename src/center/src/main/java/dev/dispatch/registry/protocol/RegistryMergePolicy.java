@@ -3,7 +3,9 @@ package dev.dispatch.registry.protocol;
 import dev.dispatch.center.registry.PlannedTermination;
 import dev.dispatch.grid.registry.RosterMergePolicy;
 
-/** Also takes the later state of a planned termination. Earlier centers send and expect a class of exactly this name. */
+/**
+ * Also takes the later state of a planned termination. Earlier centers send and expect a class of exactly this name.
+ */
 public class RegistryMergePolicy extends RosterMergePolicy {
     @Override
     protected Object combine(Object present, Object other) {

@@ -246,8 +246,8 @@ class LivePageBrowserTests {
 
     /**
      * A page that arrives late takes the cluster's clock to be behind by its latency, here a minute. A sleep moves the
-     * wall clock ahead of the cluster's, here by eight hours. Which seconds the page shows depends on when pushes arrive,
-     * so the test demands no particular one.
+     * wall clock ahead of the cluster's, here by eight hours. Which seconds the page shows depends on when pushes
+     * arrive, so the test demands no particular one.
      */
     @Test
     void nextTurnIsCountedDownWithinTheIntervalOnASlowNetworkAndAfterASleep() {

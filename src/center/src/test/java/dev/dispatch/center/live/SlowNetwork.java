@@ -18,8 +18,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Relays connections to a port of this machine, and delays everything that the port answers. Without a delay, it is like the published port
- * of a container.
+ * Relays connections to a port of this machine, and delays everything that the port answers. Without a delay, it is
+ * like the published port of a container.
  */
 public final class SlowNetwork implements AutoCloseable {
     private final ServerSocket listener;

@@ -24,7 +24,10 @@ record StuckViewerTests(@LocalServerPort int port, HeroEnlistment registry, Mete
     private static final List<String> TOPICS =
             List.of("/topic/heroes?size=500", "/topic/centers", "/topic/events", "/topic/charts", "/topic/takeover");
 
-    /** Above the five seconds of a send, for a busy machine, and below the 20 seconds after which Tomcat gives up by default. */
+    /**
+     * Above the five seconds of a send, for a busy machine, and below the 20 seconds after which Tomcat gives up by
+     * default.
+     */
     private static final Duration LONGEST_GAP = Duration.ofSeconds(8);
 
     @Test

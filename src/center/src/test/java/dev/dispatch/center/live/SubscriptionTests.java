@@ -94,8 +94,8 @@ class SubscriptionTests {
     }
 
     /**
-     * Asserts that an action is answered with an ERROR frame and a disconnect. Spring omits the frame if another thread is still
-     * sending, so the action is retried without one.
+     * Asserts that an action is answered with an ERROR frame and a disconnect. Spring omits the frame if another thread
+     * is still sending, so the action is retried without one.
      */
     private void assertRefused(Consumer<TestStompClient> action, String reason) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {

@@ -8,7 +8,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Drops what Hazelcast would merge, and holds the merge of a member that has rejoined. Public because Hazelcast creates it by name. */
+/**
+ * Drops what Hazelcast would merge, and holds the merge of a member that has rejoined. Public because Hazelcast creates
+ * it by name.
+ */
 public final class HeldMergePolicy implements SplitBrainMergePolicy<Object, MergingValue<Object>, Object> {
     private static volatile CountDownLatch hold = new CountDownLatch(0);
 

@@ -100,8 +100,8 @@ class SplitTests {
     }
 
     /**
-     * A center that rejoins refuses changes until its rosters are merged. Otherwise a command that names a hero of this side would hit its
-     * older namesake of the other side.
+     * A center that rejoins refuses changes until its rosters are merged. Otherwise a command that names a hero of this
+     * side would hit its older namesake of the other side.
      */
     @Test
     void mergeGoesOnThroughASecondSplitAndRefusesChangesMeanwhile() {

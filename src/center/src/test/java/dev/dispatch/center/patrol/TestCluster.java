@@ -31,11 +31,11 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /**
- * Centers in one JVM over a network of mere method calls, without web server. Time stands still until a test lets it pass, and
- * nobody takes a turn but when the test has the centers beat.
+ * Centers in one JVM over a network of mere method calls, without web server. Time stands still until a test lets it
+ * pass, and nobody takes a turn but when the test has the centers beat.
  *
- * <p>A cluster of one test starts without centers and ends with the test. Starting a center takes a second of processor time, so
- * tests without settings of their own use the {@linkplain #shared() shared cluster}.
+ * <p>A cluster of one test starts without centers and ends with the test. Starting a center takes a second of processor
+ * time, so tests without settings of their own use the {@linkplain #shared() shared cluster}.
  */
 public final class TestCluster implements BeforeEachCallback, AfterEachCallback {
     private static final List<String> SHARED_CITIES = List.of("Gotham", "Metropolis", "Capitol");
@@ -58,8 +58,9 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
     }
 
     /**
-     * The cluster that tests of this JVM share: Gotham, Metropolis and Capitol. Each test finds all three of them, without heroes, plans,
-     * events and history, at a later time. It may also lose centers or start more. What it changes inside a center, it must restore.
+     * The cluster that tests of this JVM share: Gotham, Metropolis and Capitol. Each test finds all three of them,
+     * without heroes, plans, events and history, at a later time. It may also lose centers or start more. What it
+     * changes inside a center, it must restore.
      */
     public static TestCluster shared() {
         return SHARED;
@@ -176,7 +177,9 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
                         hasItsShare(member) && member.getPartitionService().isClusterSafe()));
     }
 
-    /** Before the first migration is planned, nothing seems to be missing; and after a crash shares may differ a little. */
+    /**
+     * Before the first migration is planned, nothing seems to be missing; and after a crash shares may differ a little.
+     */
     private static boolean hasItsShare(HazelcastInstance member) {
         Set<Partition> partitions = member.getPartitionService().getPartitions();
         long own = partitions.stream()
@@ -191,8 +194,8 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
     }
 
     /**
-     * Waits until all centers see so many. What a center said of itself while others came can have passed by one of them, until
-     * it says so again.
+     * Waits until all centers see so many. What a center said of itself while others came can have passed by one of
+     * them, until it says so again.
      */
     public void awaitSize(int size) {
         await().until(() -> {

@@ -17,7 +17,10 @@ import javax.imageio.metadata.IIOMetadata;
 import javax.imageio.metadata.IIOMetadataNode;
 import javax.imageio.stream.ImageOutputStream;
 
-/** Writes screenshots of one size as a looping GIF, in real time. A frame holds only the changed pixels, which keeps the file small. */
+/**
+ * Writes screenshots of one size as a looping GIF, in real time. A frame holds only the changed pixels, which keeps the
+ * file small.
+ */
 final class Animation {
     private static final long LAST_FRAME_MILLIS = 2_000;
 

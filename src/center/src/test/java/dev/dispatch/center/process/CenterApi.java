@@ -39,7 +39,10 @@ record CenterApi(URI url, String password) {
                         .allMatch(center -> Math.abs(center.metric("dispatch_heroes") - share) < share / 3));
     }
 
-    /** Waits until each center has heroes, and all heroes have their backups, as an operator would before stopping the next center. */
+    /**
+     * Waits until each center has heroes, and all heroes have their backups, as an operator would before stopping the
+     * next center.
+     */
     static void awaitBackups(List<CenterApi> centers) {
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> centers.stream().allMatch(center -> center.metric("dispatch_heroes") > 0));

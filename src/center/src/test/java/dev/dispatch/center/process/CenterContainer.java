@@ -12,8 +12,9 @@ import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.ContainerState;
 
 /**
- * A center in its container, and the faults that a test can cause there. Unlike the containers of Testcontainers, it asks the engine
- * for its state each time: a container gets another published port when it is connected to its network again.
+ * A center in its container, and the faults that a test can cause there. Unlike the containers of Testcontainers, it
+ * asks the engine for its state each time: a container gets another published port when it is connected to its network
+ * again.
  */
 record CenterContainer(String id) implements ContainerState {
     static final String PASSWORD = "known to the tests";

@@ -34,7 +34,10 @@ class ClusterLifecycleIT {
     private static final int HEROES = 300;
     private static final int MEMBER_PORT = 5751;
 
-    /** Missing heartbeats tell of a lost center only after this time, so that a busy machine can tell it from a closed connection. */
+    /**
+     * Missing heartbeats tell of a lost center only after this time, so that a busy machine can tell it from a closed
+     * connection.
+     */
     private static final Duration HEARTBEATS = Duration.ofSeconds(20);
 
     private static final CenterApi GOTHAM = center(4900);
@@ -198,7 +201,10 @@ class ClusterLifecycleIT {
         assertThat(GOTHAM.census().heroes().values()).extracting(Hero::center).contains("Metropolis");
     }
 
-    /** The first attempt has a setting that the others refuse; the second one also starts the center that is then missing. */
+    /**
+     * The first attempt has a setting that the others refuse; the second one also starts the center that is then
+     * missing.
+     */
     private void restartByOneCommand() throws Exception {
         HeroSnapshot before = GOTHAM.census();
         List<Script> owners =
@@ -356,7 +362,10 @@ class ClusterLifecycleIT {
             return FirstBuildIT.javaBelow(process).sorted().toList();
         }
 
-        /** Signals the process group, as a terminal does: bash can ignore a SIGINT that its foreground command did not get. */
+        /**
+         * Signals the process group, as a terminal does: bash can ignore a SIGINT that its foreground command did not
+         * get.
+         */
         void signal(String name) {
             assertThat(Answer.of(Map.of(), "kill", "-" + name, "--", "-" + process.pid())
                             .status())

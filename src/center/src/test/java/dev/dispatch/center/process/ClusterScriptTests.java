@@ -29,7 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Slow starts of a copy of {@code bin/cluster} with a short limit. A center is a shell script, and the test answers at its port. */
+/**
+ * Slow starts of a copy of {@code bin/cluster} with a short limit. A center is a shell script, and the test answers at
+ * its port.
+ */
 @Slow
 class ClusterScriptTests {
     private static final List<String> CITIES = List.of("Gotham", "Metropolis", "Capitol");

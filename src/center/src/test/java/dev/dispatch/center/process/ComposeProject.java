@@ -60,7 +60,9 @@ final class ComposeProject {
         return Answer.of(environment, script);
     }
 
-    /** The ids of this project's containers, also of stopped ones, that match filters such as {@code status=running}. */
+    /**
+     * The ids of this project's containers, also of stopped ones, that match filters such as {@code status=running}.
+     */
     List<String> containers(String... filters) {
         return list(filters).stream().map(Container::getId).toList();
     }

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.testcontainers.containers.GenericContainer;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The image and the Compose file, used as the documentation says, and faults of containers. Each test begins with three centers and all heroes. */
+/**
+ * The image and the Compose file, used as the documentation says, and faults of containers. Each test begins with three
+ * centers and all heroes.
+ */
 @TestMethodOrder(OrderAnnotation.class)
 @Nightly
 class ContainerIT {
@@ -149,7 +152,9 @@ class ContainerIT {
                         + "|Ignoring received partition table|before startup is completed).*"));
     }
 
-    /** The oldest center reaches both. If the two stayed members of one cluster, each call to all rosters would fail. */
+    /**
+     * The oldest center reaches both. If the two stayed members of one cluster, each call to all rosters would fail.
+     */
     @Test
     void oneOfTwoCentersThatCannotReachEachOtherLeavesUntilItCan() {
         assumeTrue("root".equals(System.getProperty("user.name")), "Needs root, to change the routes of a container");
@@ -319,7 +324,9 @@ class ContainerIT {
         return await().ignoreExceptions().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(50));
     }
 
-    /** Starts the database and this many centers, or stops the youngest ones, and waits until the rest is one cluster. */
+    /**
+     * Starts the database and this many centers, or stops the youngest ones, and waits until the rest is one cluster.
+     */
     private static List<CenterContainer> up(int count) {
         compose.up(count);
         return awaitCenters(count);

@@ -11,7 +11,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** One client for each center. Each creates up to 50 heroes a second until it is stopped, also while its center is down. */
+/**
+ * One client for each center. Each creates up to 50 heroes a second until it is stopped, also while its center is down.
+ */
 final class CreatingClients implements AutoCloseable {
     private final Set<String> created = ConcurrentHashMap.newKeySet();
     private final Set<String> terminated = ConcurrentHashMap.newKeySet();

@@ -26,7 +26,9 @@ class FirstBuildIT {
         project = parent.resolve("Büro Zürich");
     }
 
-    /** The folder has a name that is not ASCII, and HOME and the locale are not set, as in some containers and services. */
+    /**
+     * The folder has a name that is not ASCII, and HOME and the locale are not set, as in some containers and services.
+     */
     @Test
     void buildsAndTrainsOnceAndStopsTrainingWhenInterrupted() throws Exception {
         Files.createDirectory(project);

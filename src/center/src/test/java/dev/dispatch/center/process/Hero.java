@@ -22,8 +22,8 @@ record Hero(
         Instant enlistedAt) {
 
     /**
-     * Whether no turn was skipped or taken twice: each turn moves the deadline by one interval, and nothing else moves it. The first
-     * deadline is rounded down by less than an eighth of an interval.
+     * Whether no turn was skipped or taken twice: each turn moves the deadline by one interval, and nothing else moves
+     * it. The first deadline is rounded down by less than an eighth of an interval.
      */
     boolean hasTakenEachTurnOnce(Duration interval) {
         Duration rounding = Duration.between(nextTurnAt, enlistedAt.plus(interval.multipliedBy(turns + 1L)));

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Keeps tests with a browser apart from tests in other JVMs that start containers: Chromium aborts its requests whenever a network of the machine
- * changes.
+ * Keeps tests with a browser apart from tests in other JVMs that start containers: Chromium aborts its requests
+ * whenever a network of the machine changes.
  */
 record NetworkLock(boolean shared) implements BeforeAllCallback {
     private static final ExtensionContext.Namespace STORE = ExtensionContext.Namespace.create(NetworkLock.class);

@@ -22,7 +22,10 @@ class PageIT {
     private static final Duration SHUTDOWN = Duration.ofSeconds(30);
     private static final int UNDO_ATTEMPTS = 3;
 
-    /** A frozen center is noticed after two heartbeats, a check each second, and a last call that times out; and this three times. */
+    /**
+     * A frozen center is noticed after two heartbeats, a check each second, and a last call that times out; and this
+     * three times.
+     */
     private static final Duration ITS_SILENCE_NOTICED = Duration.ofSeconds(15);
 
     /** Records when the page was connected and disconnected. */
@@ -276,8 +279,9 @@ class PageIT {
     }
 
     /**
-     * Enlists a hero, terminates it on one page, and undoes that on the other. A busy machine can need more than the grace period for these
-     * steps. Only such an attempt is repeated: an undo that fails within the grace period fails the test.
+     * Enlists a hero, terminates it on one page, and undoes that on the other. A busy machine can need more than the
+     * grace period for these steps. Only such an attempt is repeated: an undo that fails within the grace period fails
+     * the test.
      */
     private static void terminateAndUndo(Browser terminating, Browser undoing) {
         for (int attempt = 1; ; attempt++) {

@@ -15,7 +15,9 @@ final class Palette {
     private final int[] colours = new int[256];
     private final Map<Integer, Integer> nearest = new HashMap<>();
 
-    /** Adds the colour with the greatest total error until the palette is full, so large areas keep their exact colour. */
+    /**
+     * Adds the colour with the greatest total error until the palette is full, so large areas keep their exact colour.
+     */
     Palette(int[]... images) {
         Map<Integer, Long> counts = new HashMap<>();
         Arrays.stream(images).flatMapToInt(Arrays::stream).forEach(rgb -> counts.merge(rgb, 1L, Long::sum));

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestWatcher;
 
 /**
- * The centers of a test class, in a cluster separate from any other on this machine. They are killed after the class; their
- * logs stay in {@code target/process} and are printed for a failed test.
+ * The centers of a test class, in a cluster separate from any other on this machine. They are killed after the class;
+ * their logs stay in {@code target/process} and are printed for a failed test.
  */
 final class ProcessCluster implements BeforeAllCallback, AfterAllCallback, TestWatcher {
     static final Path LOGS = Path.of("target", "process");

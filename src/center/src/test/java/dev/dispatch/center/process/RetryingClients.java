@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Clients that create, read and terminate heroes at all centers in turn, until they are closed. As behind a load balancer, a refused
- * connection goes to the next center. After a 503 or a lost answer, a client retries once, a second later.
+ * Clients that create, read and terminate heroes at all centers in turn, until they are closed. As behind a load
+ * balancer, a refused connection goes to the next center. After a 503 or a lost answer, a client retries once, a second
+ * later.
  */
 final class RetryingClients implements AutoCloseable {
     private static final int CLIENTS = 3;

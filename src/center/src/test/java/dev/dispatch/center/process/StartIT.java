@@ -159,7 +159,10 @@ class StartIT {
         assertThat(center.exitStatus()).as(center.output()).isEqualTo(143);
     }
 
-    /** Its log is longer than a pipe holds. Standard error goes into the same pipe, and Logback warns there during the stop. */
+    /**
+     * Its log is longer than a pipe holds. Standard error goes into the same pipe, and Logback warns there during the
+     * stop.
+     */
     @Test
     void centerStartsAndStopsWhileNobodyReadsItsLog(@TempDir Path folder) throws IOException {
         Path pipe = folder.resolve("pipe");

@@ -29,8 +29,9 @@ import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.Wait;
 
 /**
- * Runs the pods of {@code deploy/kubernetes} in Docker, while Prometheus scrapes them. A network alias stands in for the headless service: it
- * resolves to all running pods, ready or not. One test follows the cluster through its life, because the starts take most of the time.
+ * Runs the pods of {@code deploy/kubernetes} in Docker, while Prometheus scrapes them. A network alias stands in for
+ * the headless service: it resolves to all running pods, ready or not. One test follows the cluster through its life,
+ * because the starts take most of the time.
  */
 @Nightly
 class StatefulSetIT {

@@ -183,7 +183,10 @@ class UpgradeIT {
                 .isEmpty();
     }
 
-    /** After a quick restart, heroes repeat all turns since their rows were saved. So only the time without progress has a limit. */
+    /**
+     * After a quick restart, heroes repeat all turns since their rows were saved. So only the time without progress has
+     * a limit.
+     */
     private static void awaitTurnsUpTo(Instant time, CenterApi api) {
         Instant reached = Instant.MIN;
         while (!reached.isAfter(time)) {

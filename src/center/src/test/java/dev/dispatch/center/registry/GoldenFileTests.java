@@ -58,8 +58,8 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.test.json.JsonContent;
 
 /**
- * Reads what earlier versions have written: {@code compact/<version>.txt} has one object of each Compact type with its schema.
- * {@link #main} writes the file of a new version; the files of released versions never change.
+ * Reads what earlier versions have written: {@code compact/<version>.txt} has one object of each Compact type with its
+ * schema. {@link #main} writes the file of a new version; the files of released versions never change.
  */
 @Slow
 class GoldenFileTests extends SharedClusterTest {
@@ -119,7 +119,9 @@ class GoldenFileTests extends SharedClusterTest {
                         .isEqualTo(message));
     }
 
-    /** What is read must be the sample: written again, both have all fields of the earlier version with the same values. */
+    /**
+     * What is read must be the sample: written again, both have all fields of the earlier version with the same values.
+     */
     private void assertRead(Map<String, Data> written) {
         Map<String, CompactType<?>> types = types(gotham.hazelcast());
         assertThat(types).containsKeys(written.keySet().toArray(String[]::new));

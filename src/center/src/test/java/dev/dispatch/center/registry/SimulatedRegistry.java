@@ -30,7 +30,10 @@ import org.mockito.MockMakers;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
-/** The registry of one center, for the simulator: the product's classes on another Hazelcast and another time. Its methods block. */
+/**
+ * The registry of one center, for the simulator: the product's classes on another Hazelcast and another time. Its
+ * methods block.
+ */
 public final class SimulatedRegistry {
     private static final Map<Map<String, String>, DispatchProperties> PROPERTIES = new ConcurrentHashMap<>();
 

@@ -104,7 +104,10 @@ final class Invariants {
 
     long disturbedAt;
 
-    /** Whether the cluster was split, or has lost all replicas of a roster. The store may then have changes that no center has. */
+    /**
+     * Whether the cluster was split, or has lost all replicas of a roster. The store may then have changes that no
+     * center has.
+     */
     boolean hasForked;
 
     /** The number of the cluster's latest run in the store. */

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The members of each cluster: who joins, leaves, is given up, and which clusters merge. It performs the steps of a schedule that are
- * faults, and passes requests on to {@link Clients}.
+ * The members of each cluster: who joins, leaves, is given up, and which clusters merge. It performs the steps of a
+ * schedule that are faults, and passes requests on to {@link Clients}.
  */
 final class Membership {
     /** As {@code MemberConfig} sets them. */
@@ -228,7 +228,10 @@ final class Membership {
         simulation.after(100 + simulation.random.nextInt(500), null, () -> rebalance(center.cluster));
     }
 
-    /** Kills all centers, at once or within two seconds, and starts some of them again, the first one after the given time. */
+    /**
+     * Kills all centers, at once or within two seconds, and starts some of them again, the first one after the given
+     * time.
+     */
     private void stopAll(Step step) {
         simulation.store().stopping();
         stopping++;

@@ -22,7 +22,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs operations at the owners of partitions, replicates them, moves partitions, and sends the beats of the patrol. */
+/**
+ * Runs operations at the owners of partitions, replicates them, moves partitions, and sends the beats of the patrol.
+ */
 final class Replication {
     /** A promoted backup continues with versions that no other replica has. */
     private static final long PROMOTION = 1_000_000;
@@ -52,8 +54,8 @@ final class Replication {
     }
 
     /**
-     * Runs an operation if this center owns the partition, and passes its answer on: that of a beat at once, others after the backups
-     * have replayed the operation.
+     * Runs an operation if this center owns the partition, and passes its answer on: that of a beat at once, others
+     * after the backups have replayed the operation.
      *
      * @return whether it ran
      */
@@ -120,7 +122,10 @@ final class Replication {
         }
     }
 
-    /** As Hazelcast does: a change that is older than the replica is skipped; a gap marks the replica until it gets a copy. */
+    /**
+     * As Hazelcast does: a change that is older than the replica is skipped; a gap marks the replica until it gets a
+     * copy.
+     */
     private void replay(SimulatedCenter backup, int partition, Operation operation, long version, long digest) {
         Replica replica = backup.replicas[partition];
         if (version <= replica.version) {
@@ -286,8 +291,8 @@ final class Replication {
     }
 
     /**
-     * As {@code PatrolLifecycle}: others answer a center only if it is still a member for them. It asks all, as each owns some of
-     * the many rosters that are not simulated.
+     * As {@code PatrolLifecycle}: others answer a center only if it is still a member for them. It asks all, as each
+     * owns some of the many rosters that are not simulated.
      */
     private void confirmMembership(SimulatedCenter center) {
         SimulatedCluster cluster = center.cluster;
@@ -355,7 +360,10 @@ final class Replication {
         });
     }
 
-    /** Copies the owners' replicas to backups that have missed changes, and to other members if there are too few backups. */
+    /**
+     * Copies the owners' replicas to backups that have missed changes, and to other members if there are too few
+     * backups.
+     */
     void fill(SimulatedCluster cluster) {
         for (int partition = 0; partition < settings.partitions(); partition++) {
             List<SimulatedCenter> row = new ArrayList<>(cluster.table.get(partition));

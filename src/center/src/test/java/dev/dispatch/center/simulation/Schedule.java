@@ -56,7 +56,8 @@ record Schedule(long seed, Settings settings, List<Step> steps) {
     record StoreSettings(boolean acknowledgesStored, boolean resumes) {}
 
     /**
-     * One fault or request. Numbers stand for centers and heroes modulo their count, so every part of a schedule is a schedule.
+     * One fault or request. Numbers stand for centers and heroes modulo their count, so every part of a schedule is a
+     * schedule.
      *
      * @param at in milliseconds after the start
      * @param millis how long the fault lasts

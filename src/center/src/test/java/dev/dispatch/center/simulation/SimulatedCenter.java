@@ -43,7 +43,10 @@ final class SimulatedCenter {
     /** The end of the current freeze, if in the future. */
     long frozenUntil;
 
-    /** How long it must take no turns, if others have given it up only because it was frozen, and it has not met any of them since. */
+    /**
+     * How long it must take no turns, if others have given it up only because it was frozen, and it has not met any of
+     * them since.
+     */
     long waitsUntil;
 
     long patrolAt = Long.MAX_VALUE;
@@ -69,7 +72,10 @@ final class SimulatedCenter {
         this.id = id();
     }
 
-    /** The same machine after a crash, as a center without data. Its wall clock is set forward to {@code earliest} if it is behind. */
+    /**
+     * The same machine after a crash, as a center without data. Its wall clock is set forward to {@code earliest} if it
+     * is behind.
+     */
     SimulatedCenter restarted(SimulatedCluster other, long time, long earliest) {
         long offset = clockOffset + clockStep + Math.max(0, earliest - steadyTime(time) - clockStep);
         SimulatedCenter center = new SimulatedCenter(index, replicas.length, other, offset, drift);
@@ -122,7 +128,10 @@ final class SimulatedCenter {
         return steadyTime(now) + clusterTimeStep;
     }
 
-    /** The cluster's time as this center knows it; {@code latency} is how late the last heartbeat of the oldest member is. */
+    /**
+     * The cluster's time as this center knows it; {@code latency} is how late the last heartbeat of the oldest member
+     * is.
+     */
     long clusterTime(long now, boolean hearsMaster, long latency) {
         if (hearsMaster && now >= heardMasterAt + HEARTBEAT_INTERVAL) {
             hear(cluster.master(), now, 0); // those that came since the last call

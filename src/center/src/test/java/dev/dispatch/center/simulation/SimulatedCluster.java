@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster as its members see it: the members, oldest first, and the partition table. Any change of the members makes a new one.
- * A split makes two. A center that does not know yet that it was removed still has the old one.
+ * A cluster as its members see it: the members, oldest first, and the partition table. Any change of the members makes
+ * a new one. A split makes two. A center that does not know yet that it was removed still has the old one.
  */
 final class SimulatedCluster {
     final List<SimulatedCenter> members;

@@ -33,8 +33,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the product uses of Hazelcast, at one simulated center: its maps send {@link Operation}s to the owners of partitions. Only tasks of
- * {@link SimulatedThreads} can wait for the answers.
+ * What the product uses of Hazelcast, at one simulated center: its maps send {@link Operation}s to the owners of
+ * partitions. Only tasks of {@link SimulatedThreads} can wait for the answers.
  */
 final class SimulatedHazelcast {
     private static final long RETRY_DELAY = 50;

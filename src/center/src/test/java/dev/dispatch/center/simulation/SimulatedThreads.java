@@ -14,11 +14,11 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the product's blocking code in virtual time. Each task has a thread of its own, but only one thread runs at a time: the
- * simulation waits until the task waits or ends. So a run still depends on nothing but its schedule.
+ * Runs the product's blocking code in virtual time. Each task has a thread of its own, but only one thread runs at a
+ * time: the simulation waits until the task waits or ends. So a run still depends on nothing but its schedule.
  *
- * <p>A task may wait in two ways: for a {@link Future}, and with {@link #sleep}. While its center is frozen it does not wake up, and after a
- * crash it never does.
+ * <p>A task may wait in two ways: for a {@link Future}, and with {@link #sleep}. While its center is frozen it does not
+ * wake up, and after a crash it never does.
  */
 final class SimulatedThreads {
     private static final long FOREVER = Long.MAX_VALUE;

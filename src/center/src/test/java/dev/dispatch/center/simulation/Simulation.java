@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a schedule: a queue of events in virtual time, which counts milliseconds from the start. One thread runs at a
- * time, and everything depends on nothing but the schedule, so a run can be repeated.
+ * One run of a schedule: a queue of events in virtual time, which counts milliseconds from the start. One thread runs
+ * at a time, and everything depends on nothing but the schedule, so a run can be repeated.
  */
 final class Simulation {
     /** How long a cluster may take to become whole after the last fault. */

@@ -44,7 +44,10 @@ class SimulationTests {
         }
     }
 
-    /** The owner crashes with changes that its backup lacks, and the new owner repeats one of the enlistments at an earlier time. */
+    /**
+     * The owner crashes with changes that its backup lacks, and the new owner repeats one of the enlistments at an
+     * earlier time.
+     */
     @Test
     void storeHasNoNamesakeThatWasLostWithItsOwner() {
         assertHolds(Schedule.stored(8696157752987835573L));

@@ -19,7 +19,10 @@ import java.util.function.Supplier;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 
-/** The store of all centers, whose transactions can be slow, late, lost or repeated. The product's classes use it; see {@link SimulatedStore}. */
+/**
+ * The store of all centers, whose transactions can be slow, late, lost or repeated. The product's classes use it; see
+ * {@link SimulatedStore}.
+ */
 final class Store {
     private static final long INTERVAL = 500;
 
@@ -40,7 +43,9 @@ final class Store {
         LOST,
         /** It is committed, but the center sees an error and repeats it. */
         REPEATED,
-        /** Only its commit is late: the center sees an error before, or is gone. Other transactions wait for its locks. */
+        /**
+         * Only its commit is late: the center sees an error before, or is gone. Other transactions wait for its locks.
+         */
         LATE,
         /** All of it happens later, if its center lives until then. */
         SLOW,

@@ -74,7 +74,10 @@ final class StoreInvariants {
                         .thenComparing(WorkerSnapshot::turns));
     }
 
-    /** All centers begin to stop. The store has worked since {@code failedAt}, and the network since {@code stalledUntil}. */
+    /**
+     * All centers begin to stop. The store has worked since {@code failedAt}, and the network since
+     * {@code stalledUntil}.
+     */
     void stopping(long now, long failedAt, long stalledUntil) {
         boolean calm = Math.max(failedAt, invariants.disturbedAt) < now - RECOVERY_TIME;
         long wait = stalledUntil < now - UNSAVED_TIME ? UNSAVED_TIME : UNSAVED_TIME + STALL_TIME;

@@ -27,7 +27,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** The script of the daily backup in {@code deploy/machine}, with the URLs of centers, on a real PostgreSQL with TLS. */
+/**
+ * The script of the daily backup in {@code deploy/machine}, with the URLs of centers, on a real PostgreSQL with TLS.
+ */
 @Slow
 class BackupScriptTests {
     private static final String SCRIPT = "deploy/machine/dispatch-backup.sh";

@@ -18,7 +18,9 @@ final class RunningStore {
 
     private RunningStore() {}
 
-    /** Waits until the heroes of the cluster, and no others, live in the store, and it knows that the cluster is alive. */
+    /**
+     * Waits until the heroes of the cluster, and no others, live in the store, and it knows that the cluster is alive.
+     */
     static void awaitSaved(TestCluster cluster) {
         await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
             cluster.patrol(Duration.ZERO); // only the home of a roster saves it

@@ -31,7 +31,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.util.ErrorHandler;
 
-/** The real tables and statements in an SQLite database in memory, for the simulator. Each thread has one, which its simulations share. */
+/**
+ * The real tables and statements in an SQLite database in memory, for the simulator. Each thread has one, which its
+ * simulations share.
+ */
 public final class SimulatedStore {
     private static final CenterProperties RESUMING = TestSettings.of(CenterProperties.class);
     private static final CenterProperties CATCHING_UP =

@@ -19,8 +19,8 @@ import org.springframework.test.context.TestConstructor.AutowireMode;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
 /**
- * Runs tests against one whole center, alone in its cluster and with immortal heroes. All such tests share it; each begins without heroes.
- * Constructors get the beans of the center, and a new {@link Visitor}.
+ * Runs tests against one whole center, alone in its cluster and with immortal heroes. All such tests share it; each
+ * begins without heroes. Constructors get the beans of the center, and a new {@link Visitor}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

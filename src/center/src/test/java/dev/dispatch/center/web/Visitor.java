@@ -27,7 +27,9 @@ import org.springframework.web.util.UriUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** An HTTP client like a browser without JavaScript: keeps cookies and sends forms with the CSRF token of its last page. */
+/**
+ * An HTTP client like a browser without JavaScript: keeps cookies and sends forms with the CSRF token of its last page.
+ */
 @Scope("prototype")
 public class Visitor {
     private static final JsonMapper JSON = new JsonMapper();

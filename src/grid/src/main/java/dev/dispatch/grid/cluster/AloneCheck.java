@@ -16,7 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
-/** Warns while this instance is alone although its settings suggest others. Each machine would otherwise run a cluster of its own, unnoticed. */
+/**
+ * Warns while this instance is alone although its settings suggest others. Each machine would otherwise run a cluster
+ * of its own, unnoticed.
+ */
 @Component
 public class AloneCheck {
     private static final List<String> DEFAULT_MEMBERS = List.of("127.0.0.1");

@@ -22,7 +22,8 @@ import org.springframework.stereotype.Component;
 /**
  * Publishes application events at all instances. Best effort: an instance that is joining can miss an event.
  *
- * <p>Hazelcast's replicated map is unsuitable for this: after a split, a member can ignore as many updates as there were before.
+ * <p>Hazelcast's replicated map is unsuitable for this: after a split, a member can ignore as many updates as there
+ * were before.
  *
  * <p>A topic is unsuitable too, because it can lose its listeners after a split. State that must not be lost belongs in
  * a map with backups.
@@ -47,7 +48,8 @@ public record Announcements(HazelcastInstance hazelcast, ApplicationEventPublish
     }
 
     /**
-     * Publishes an event here, and then at the other instances without waiting for them. Events can arrive in another order.
+     * Publishes an event here, and then at the other instances without waiting for them. Events can arrive in another
+     * order.
      *
      * @param event of a registered Compact type
      */

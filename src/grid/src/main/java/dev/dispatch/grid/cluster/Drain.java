@@ -131,7 +131,8 @@ public class Drain implements DisposableBean {
     }
 
     /**
-     * Waits for the promotion of this starting instance. Returns at once if it has no permit, or if the others can do without it.
+     * Waits for the promotion of this starting instance. Returns at once if it has no permit, or if the others can do
+     * without it.
      *
      * @throws StartRefusedException if an instance that has started at the same time has its name, or another password
      */
@@ -192,7 +193,10 @@ public class Drain implements DisposableBean {
         beginSteps();
     }
 
-    /** Begins a drain that this instance has decided on. Returns false if the instance is not active or is needed, or if somebody has asked for a drain. */
+    /**
+     * Begins a drain that this instance has decided on. Returns false if the instance is not active or is needed, or if
+     * somebody has asked for a drain.
+     */
     public boolean drainTemporarily() {
         if (requested
                 || instances.self().state() != State.ACTIVE

@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that this process was frozen for so long that the cluster may have removed it. Its rosters may then be
- * stale, so its turns are suspended. An instance with a member list does not need this class.
+ * Detects that this process was frozen for so long that the cluster may have removed it. Its rosters may then be stale,
+ * so its turns are suspended. An instance with a member list does not need this class.
  *
  * <p>The suspension ends when another instance confirms the membership, or when this instance has rejoined. It also
- * ends after {@link #MAX_SUSPENSION}, and the instance then acts alone, like one side of a split. Times are {@link
- * System#nanoTime()}. Thread-safe.
+ * ends after {@link #MAX_SUSPENSION}, and the instance then acts alone, like one side of a split. Times are
+ * {@link System#nanoTime()}. Thread-safe.
  */
 public final class FreezeDetector extends MembershipAdapter {
     /** Enough for two attempts to find the cluster, and the merge. */
@@ -81,8 +81,8 @@ public final class FreezeDetector extends MembershipAdapter {
     }
 
     /**
-     * In a merge, only members of the smaller half get {@code MERGED}; those of the larger half see members join. An instance that
-     * starts joins as a lite member, and proves nothing.
+     * In a merge, only members of the smaller half get {@code MERGED}; those of the larger half see members join. An
+     * instance that starts joins as a lite member, and proves nothing.
      */
     @Override
     public void memberAdded(MembershipEvent event) {

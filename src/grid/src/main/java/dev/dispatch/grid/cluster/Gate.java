@@ -116,7 +116,10 @@ public class Gate {
                 : Terms.of("Fewer than %d instances are active").formatted(minimumInstances);
     }
 
-    /** Says why this instance may not act, for health and the console. Null if it may act, or only has to finish a merge. */
+    /**
+     * Says why this instance may not act, for health and the console. Null if it may act, or only has to finish a
+     * merge.
+     */
     public @Nullable String closedReason() {
         Permit permit = permit();
         if (!permit.isGranted()) {
@@ -145,7 +148,8 @@ public class Gate {
     /**
      * Checks that an admitted change may be sent again, or acknowledged.
      *
-     * @throws WorkersUnavailableException if there are too few instances now, or a merge has started since the admission
+     * @throws WorkersUnavailableException if there are too few instances now, or a merge has started since the
+     *     admission
      */
     public void confirmChange(int ticket) {
         // A command waits for its backups until unreachable members are removed. So it can succeed on a side of a

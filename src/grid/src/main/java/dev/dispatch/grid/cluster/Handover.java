@@ -13,8 +13,8 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.stereotype.Component;
 
 /**
- * Gives the rosters of a stopping instance to the instances that stay. The shutdown of the member would migrate them too, but only
- * after the turns have ended. So the instance {@linkplain Drain drains} first.
+ * Gives the rosters of a stopping instance to the instances that stay. The shutdown of the member would migrate them
+ * too, but only after the turns have ended. So the instance {@linkplain Drain drains} first.
  */
 @Component
 public class Handover implements DisposableBean {
@@ -74,8 +74,8 @@ public class Handover implements DisposableBean {
     }
 
     /**
-     * Whether the share of each staying instance at most doubles. When a whole cluster stops, some instances get their signal late.
-     * All rosters together could overflow their heaps before the last save.
+     * Whether the share of each staying instance at most doubles. When a whole cluster stops, some instances get their
+     * signal late. All rosters together could overflow their heaps before the last save.
      */
     static boolean areEnough(long staying, int dataMembers, int backups) {
         return 2 * Math.max(staying, backups + 1L) >= dataMembers;
@@ -95,8 +95,8 @@ public class Handover implements DisposableBean {
     }
 
     /**
-     * Runs {@code wait}, and returns its result. If that takes long and this instance still has its rosters, it drains meanwhile, as soon
-     * as enough others are active.
+     * Runs {@code wait}, and returns its result. If that takes long and this instance still has its rosters, it drains
+     * meanwhile, as soon as enough others are active.
      */
     public boolean drainWhile(BooleanSupplier wait) {
         Future<?> requests = thread.repeat(this::requestDrain, STEP, STEP);
@@ -126,7 +126,10 @@ public class Handover implements DisposableBean {
         }
     }
 
-    /** Must be called right before the last save. An active instance {@linkplain #leave leaves} now, while it still saves. */
+    /**
+     * Must be called right before the last save. An active instance {@linkplain #leave leaves} now, while it still
+     * saves.
+     */
     public void prepareLastSave() {
         announceStop();
         if (instances.self().state() == State.LEAVING) {
@@ -134,7 +137,10 @@ public class Handover implements DisposableBean {
         }
     }
 
-    /** Announces that this instance leaves. The last active instance resumes a drained one and waits for it. Otherwise the workers would end here. */
+    /**
+     * Announces that this instance leaves. The last active instance resumes a drained one and waits for it. Otherwise
+     * the workers would end here.
+     */
     void leave() {
         instances.self().become(State.LEAVING);
         if (hazelcast.getLifecycleService().isRunning() && !drain.holdsData()) {

@@ -5,8 +5,7 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * The status that an instance announces to the others. A center adds its own figures; see {@link
- * LocalInstance#extend}.
+ * The status that an instance announces to the others. A center adds its own figures; see {@link LocalInstance#extend}.
  */
 public interface Instance {
     enum State {

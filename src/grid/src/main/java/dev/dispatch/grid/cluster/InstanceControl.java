@@ -28,7 +28,8 @@ public final class InstanceControl {
     }
 
     /**
-     * Asks an instance, this one or another, to give its workers away or to take workers again. Idempotent, and does not wait for that instance.
+     * Asks an instance, this one or another, to give its workers away or to take workers again. Idempotent, and does
+     * not wait for that instance.
      *
      * @throws DrainRefusedException if too few active instances would remain, or a caller-only instance is to resume
      */
@@ -55,14 +56,17 @@ public final class InstanceControl {
         send(instance.id(), new InstanceEvent.DrainRequested(drained));
     }
 
-    /** Asks an instance, this one or another, to shut down gracefully, without waiting. Returns false if there is none. */
+    /**
+     * Asks an instance, this one or another, to shut down gracefully, without waiting. Returns false if there is none.
+     */
     public boolean shutDown(UUID id) {
         return send(id, new InstanceEvent.ShutdownRequested());
     }
 
     /**
-     * Reserves the shutdown of an instance for a minute, unless no other instance would be left to take its workers. So if the last two
-     * are to be shut down at the same time, at most one reservation succeeds. This call waits for another instance.
+     * Reserves the shutdown of an instance for a minute, unless no other instance would be left to take its workers. So
+     * if the last two are to be shut down at the same time, at most one reservation succeeds. This call waits for
+     * another instance.
      */
     public boolean reserveShutdown(UUID id) {
         return reserve(id, 1)
@@ -84,7 +88,10 @@ public final class InstanceControl {
         return granted;
     }
 
-    /** Records for a minute that an instance is about to go. Returns the number of active instances without such a reservation. */
+    /**
+     * Records for a minute that an instance is about to go. Returns the number of active instances without such a
+     * reservation.
+     */
     long reserveAndCountStaying(UUID id) {
         IMap<UUID, Boolean> reservations = hazelcast.getMap(SHUTDOWNS);
         Set<UUID> reserved = NameClaims.RETRY.invoke(() -> {

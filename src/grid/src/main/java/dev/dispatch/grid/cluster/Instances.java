@@ -207,7 +207,10 @@ public class Instances {
         return clock.millis();
     }
 
-    /** The instances that take the workers of this one when it shuts down: the other active ones, or else a drained one, which resumes. */
+    /**
+     * The instances that take the workers of this one when it shuts down: the other active ones, or else a drained one,
+     * which resumes.
+     */
     public List<Instance> successors(UUID id) {
         List<Instance> staying = all().stream()
                 .filter(instance -> !instance.id().equals(id) && instance.state() != Instance.State.LEAVING)

@@ -91,8 +91,8 @@ class LivenessCheck {
 
     /**
      * Ends this instance if its IP address is gone and a restart would get another one, because a member cannot change
-     * its address. It first waits for the time of the failure detection, as the address may come back. An instance
-     * that was alone never ends, because it has the only copy of the workers.
+     * its address. It first waits for the time of the failure detection, as the address may come back. An instance that
+     * was alone never ends, because it has the only copy of the workers.
      */
     private void checkAddress(LocalInstance self) {
         if (self.hasAddress()) {

@@ -134,8 +134,8 @@ public class LocalInstance {
     }
 
     /**
-     * Repeats the status, because another instance has joined or rejoined. Does nothing before the first {@link
-     * #announce}.
+     * Repeats the status, because another instance has joined or rejoined. Does nothing before the first
+     * {@link #announce}.
      */
     synchronized void announceAgain() {
         if (hasArrived) {

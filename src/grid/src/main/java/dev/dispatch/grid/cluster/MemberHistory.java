@@ -12,7 +12,10 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Remembers the members that this instance has seen, so that it can tell a merge or a graceful stop from a loss. Thread-safe. */
+/**
+ * Remembers the members that this instance has seen, so that it can tell a merge or a graceful stop from a loss.
+ * Thread-safe.
+ */
 final class MemberHistory {
 
     private static final int KEPT_PROCESSES = 1_000;

@@ -13,8 +13,8 @@ import org.springframework.stereotype.Component;
 
 /**
  * Makes this instance join and leave the cluster. In between, {@link MembershipEvents} follows the other members, and
- * {@link LivenessCheck} watches the own member and its address. After a split, {@link MergeListener} or {@link
- * ResetListener} rejoins.
+ * {@link LivenessCheck} watches the own member and its address. After a split, {@link MergeListener} or
+ * {@link ResetListener} rejoins.
  *
  * <p>In a center, it stops after the web server and before the turns, so workers take turns here until they have
  * migrated.
@@ -75,7 +75,10 @@ class MemberLifecycle implements SmartLifecycle, ApplicationListener<ContextClos
         membership.publish(new InstanceEvent.Joined(self.name()));
     }
 
-    /** Announces the shutdown before the web server stops, so that open pages show it. A drained instance announces it later. */
+    /**
+     * Announces the shutdown before the web server stops, so that open pages show it. A drained instance announces it
+     * later.
+     */
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
         if (running) {

@@ -39,8 +39,8 @@ public record NameClaims(
     static final String MAP = "cities";
 
     /**
-     * The map from a member's id to the version of its Hazelcast view at the time of its claim. The version is no
-     * field of {@link Claim}, because an older release would drop that field, and its compare-and-set would then never
+     * The map from a member's id to the version of its Hazelcast view at the time of its claim. The version is no field
+     * of {@link Claim}, because an older release would drop that field, and its compare-and-set would then never
      * succeed.
      */
     static final String VERSIONS = "claim-versions";
@@ -53,17 +53,21 @@ public record NameClaims(
     /**
      * An instance's claim to a name, valid while that member lives.
      *
-     * @param where the URL of its console, for the message to an instance that claims the name later; empty if there is none
+     * @param where the URL of its console, for the message to an instance that claims the name later; empty if there is
+     *     none
      * @param seal derived from its password, to compare passwords without sending them
      */
     public record Claim(UUID member, String where, String seal) {}
 
-    /** The names for instances that are started without one. Without this bean, an instance is named after its host and port. */
+    /**
+     * The names for instances that are started without one. Without this bean, an instance is named after its host and
+     * port.
+     */
     public record Choices(List<String> names) {}
 
     /**
-     * Creates this instance with a name, and checks its settings. An instance of an older version that starts at the same time may
-     * take over its claim. Unless the name is configured, this one then claims the next.
+     * Creates this instance with a name, and checks its settings. An instance of an older version that starts at the
+     * same time may take over its claim. Unless the name is configured, this one then claims the next.
      */
     LocalInstance admit(Function<String, LocalInstance> instance) {
         while (true) {
@@ -100,7 +104,10 @@ public record NameClaims(
         }
     }
 
-    /** Claims the configured name, or the first free default; refuses the start if a live instance has it, or none is free. */
+    /**
+     * Claims the configured name, or the first free default; refuses the start if a live instance has it, or none is
+     * free.
+     */
     String claim() {
         String name = properties.instanceName();
         if (isPostponed()) {
@@ -118,7 +125,10 @@ public record NameClaims(
                                 .formatted(defaultNames().count())));
     }
 
-    /** With a member list, no member holds claims until one is listed. Each instance {@linkplain #renew renews} its claim after its promotion. */
+    /**
+     * With a member list, no member holds claims until one is listed. Each instance {@linkplain #renew renews} its
+     * claim after its promotion.
+     */
     private boolean isPostponed() {
         return !mayPromoteItself() && lacksDataMembers();
     }
@@ -132,7 +142,10 @@ public record NameClaims(
         return hazelcast.getCluster().getMembers().stream().allMatch(Member::isLiteMember);
     }
 
-    /** The instance of an application is named after its host and port. A center publishes no host, and is named after a city. */
+    /**
+     * The instance of an application is named after its host and port. A center publishes no host, and is named after a
+     * city.
+     */
     private Stream<String> defaultNames() {
         Member self = hazelcast.getCluster().getLocalMember();
         String host = self.getAttribute(MemberConfig.HOST);
@@ -178,8 +191,8 @@ public record NameClaims(
     /**
      * Renews the claim with the current URL, and with the new member id after a merge.
      *
-     * @throws StartRefusedException if a setting differs from that of an older instance, or another live instance has the name: the two
-     *     have started apart. An application whose name is not configured takes another one instead
+     * @throws StartRefusedException if a setting differs from that of an older instance, or another live instance has
+     *     the name: the two have started apart. An application whose name is not configured takes another one instead
      */
     public void renew(LocalInstance self) {
         Claim holder = tryRenew(self);
@@ -246,7 +259,10 @@ public record NameClaims(
         }
     }
 
-    /** Each pod has a new name, so the claims of an application would pile up. Centers reuse their cities, and read old claims. */
+    /**
+     * Each pod has a new name, so the claims of an application would pile up. Centers reuse their cities, and read old
+     * claims.
+     */
     private void deleteClaimsOfGoneHosts() {
         if (hazelcast.getCluster().getLocalMember().getAttribute(MemberConfig.HOST) == null) {
             return;

@@ -1,12 +1,12 @@
 package dev.dispatch.grid.cluster;
 
 /**
- * Says whether this instance is on the side of the cluster that may act. It is one of the conditions of the {@link
- * Gate}.
+ * Says whether this instance is on the side of the cluster that may act. It is one of the conditions of the
+ * {@link Gate}.
  *
  * @param epoch the epoch of the member list, which each save checks; 0 without a list, or if the permit is not granted
- * @param since the epoch since which the permit has been granted. It rises with each loss of a listed instance, but
- *     not with a join. This instance uses only rosters that were compared with the store in this epoch or a later one
+ * @param since the epoch since which the permit has been granted. It rises with each loss of a listed instance, but not
+ *     with a join. This instance uses only rosters that were compared with the store in this epoch or a later one
  * @param reason why the permit is not granted, and the remedy; empty if it is granted
  */
 public record Permit(State state, long epoch, long since, String reason) {
@@ -41,7 +41,9 @@ public record Permit(State state, long epoch, long since, String reason) {
         return state == State.DENIED;
     }
 
-    /** Whether the permit is granted, and no listed instance was lost after an earlier permit with this {@link #since}. */
+    /**
+     * Whether the permit is granted, and no listed instance was lost after an earlier permit with this {@link #since}.
+     */
     public boolean isGrantedSince(long earlier) {
         return isGranted() && since == earlier;
     }

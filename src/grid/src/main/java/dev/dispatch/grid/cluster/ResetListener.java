@@ -10,8 +10,8 @@ import dev.dispatch.grid.member.MemberReset;
 import org.springframework.stereotype.Component;
 
 /**
- * Rejoins the cluster after a {@link MemberReset}, which Hazelcast reports like a merge. Only an application with a store
- * has resets. This listener shares two steps with the {@link MergeListener}, which gets no events there.
+ * Rejoins the cluster after a {@link MemberReset}, which Hazelcast reports like a merge. Only an application with a
+ * store has resets. This listener shares two steps with the {@link MergeListener}, which gets no events there.
  */
 @Component
 class ResetListener implements LifecycleListener {

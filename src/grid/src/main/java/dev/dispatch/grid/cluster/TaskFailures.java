@@ -15,7 +15,8 @@ import org.springframework.util.ErrorHandler;
 /**
  * Logs and counts what background tasks throw, {@link Error}s included. No task may end because of it. Thread-safe.
  *
- * <p>If a member leaves or does not answer, or if a shutdown interrupts the task, the failure is expected and logged at debug level.
+ * <p>If a member leaves or does not answer, or if a shutdown interrupts the task, the failure is expected and logged at
+ * debug level.
  */
 @Component
 public record TaskFailures(Meters meters) {

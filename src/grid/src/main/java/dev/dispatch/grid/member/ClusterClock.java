@@ -7,12 +7,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The cluster's clock, in milliseconds since the epoch. It starts with the wall clock of the first member and then follows the time
- * of the oldest one, as Hazelcast knows it from its heartbeats.
+ * The cluster's clock, in milliseconds since the epoch. It starts with the wall clock of the first member and then
+ * follows the time of the oldest one, as Hazelcast knows it from its heartbeats.
  *
- * <p>A late heartbeat sets Hazelcast's time back. This clock then only runs one percent slower, and the next heartbeat that is on
- * time corrects it. It goes back only when the member joins another cluster, or when Hazelcast subtracts a pause of more than two
- * minutes. Thread-safe.
+ * <p>A late heartbeat sets Hazelcast's time back. This clock then only runs one percent slower, and the next heartbeat
+ * that is on time corrects it. It goes back only when the member joins another cluster, or when Hazelcast subtracts a
+ * pause of more than two minutes. Thread-safe.
  */
 final class ClusterClock implements InstantSource {
     /** The clock slows down by at most 1/SLEW of the elapsed time. */
@@ -27,8 +27,8 @@ final class ClusterClock implements InstantSource {
     private long offset;
 
     /**
-     * With the time of Hazelcast's cluster in milliseconds, a clock in nanoseconds that never steps, and the time
-     * after which a silent member is lost.
+     * With the time of Hazelcast's cluster in milliseconds, a clock in nanoseconds that never steps, and the time after
+     * which a silent member is lost.
      */
     ClusterClock(LongSupplier clusterTime, LongSupplier nanoTime, Duration failureDetection) {
         this.clusterTime = clusterTime;

@@ -29,9 +29,9 @@ final class DatabaseAddresses extends TcpIpConfig {
     }
 
     /**
-     * The address of this machine that leads to the database. A database on loopback is either that of a developer, or a proxy beside one
-     * of several instances. The first of these instances has no row to learn from, so a container counts as a sign of others, too.
-     * A link-local address is the last resort.
+     * The address of this machine that leads to the database. A database on loopback is either that of a developer, or
+     * a proxy beside one of several instances. The first of these instances has no row to learn from, so a container
+     * counts as a sign of others, too. A link-local address is the last resort.
      */
     InetAddress ownAddress(boolean inContainer, Function<List<String>, Optional<InetAddress>> addressTowards) {
         List<String> servers = directory.databaseHosts();

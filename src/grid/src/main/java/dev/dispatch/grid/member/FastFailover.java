@@ -17,9 +17,9 @@ import org.springframework.scheduling.support.TaskUtils;
 /**
  * Watches for frozen and cut-off members, and ends the waits of Hazelcast 5.7 that follow their loss.
  *
- * <p>Hazelcast suspects a silent member once. A member that suspects all older ones becomes the master. Hazelcast checks this when it
- * suspects a member, but not when a delayed member list removes the last older member that is not suspected. The member would then
- * wait forever for its lost master, so this class repeats each suspicion.
+ * <p>Hazelcast suspects a silent member once. A member that suspects all older ones becomes the master. Hazelcast
+ * checks this when it suspects a member, but not when a delayed member list removes the last older member that is not
+ * suspected. The member would then wait forever for its lost master, so this class repeats each suspicion.
  *
  * <p>With a member list, no instance acts until its side has a new view. So this class then shortens two more waits:
  *
@@ -29,8 +29,8 @@ import org.springframework.scheduling.support.TaskUtils;
  * </ul>
  *
  * <p>A failed migration pauses all migrations for 3 to 6 s, and with them the promotion and repair of backups. A
- * migration fails when one of its members is lost, such as during a join. In an application, this class ends that
- * pause if the lost member had replicas.
+ * migration fails when one of its members is lost, such as during a join. In an application, this class ends that pause
+ * if the lost member had replicas.
  */
 final class FastFailover {
 

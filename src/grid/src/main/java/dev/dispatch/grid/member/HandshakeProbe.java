@@ -36,17 +36,21 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * Finds out what listens at an address. Only the answer {@code MEMBER} is authenticated, so other answers may stop a start, but
- * never a running
- * member.
+ * Finds out what listens at an address. Only the answer {@code MEMBER} is authenticated, so other answers may stop a
+ * start, but never a running member.
  */
 record HandshakeProbe(Node node, @Nullable MemberTls tls) {
-    /** Generous, for members that are just starting on a busy host: a member that is skipped is found only by a later merge. */
+    /**
+     * Generous, for members that are just starting on a busy host: a member that is skipped is found only by a later
+     * merge.
+     */
     static final int ANSWER_MILLIS = 5_000;
 
     private static final int CONNECT_MILLIS = 1_000;
 
-    /** Longer: a member that misses the cluster starts one of its own, and Linux sends a lost SYN again after a second. */
+    /**
+     * Longer: a member that misses the cluster starts one of its own, and Linux sends a lost SYN again after a second.
+     */
     private static final int FIRST_CONNECT_MILLIS = 3_000;
 
     private static final byte[] PLAIN = Protocols.CLUSTER.getBytes(US_ASCII);
@@ -169,7 +173,10 @@ record HandshakeProbe(Node node, @Nullable MemberTls tls) {
         }
     }
 
-    /** A client ends its handshake before the server has checked its certificate. So only the answer to the greeting counts. */
+    /**
+     * A client ends its handshake before the server has checked its certificate. So only the answer to the greeting
+     * counts.
+     */
     private static Answer greetSecurely(Socket socket) {
         try {
             return Arrays.equals(PLAIN, exchangeGreetings(socket)) ? Answer.MEMBER : Answer.OTHER_TLS;
@@ -199,8 +206,8 @@ record HandshakeProbe(Node node, @Nullable MemberTls tls) {
     }
 
     /**
-     * Asks a member without TLS for its master, as a joining member does: released versions understand nothing else. Reads only the type of
-     * the answer, and deserializes nothing.
+     * Asks a member without TLS for its master, as a joining member does: released versions understand nothing else.
+     * Reads only the type of the answer, and deserializes nothing.
      */
     private boolean isOfThisCluster(Socket socket, Address address) throws IOException {
         Address own = node.getThisAddress();

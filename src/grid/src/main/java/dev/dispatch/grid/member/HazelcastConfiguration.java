@@ -79,8 +79,8 @@ class HazelcastConfiguration {
     }
 
     /**
-     * Joins the cluster, and asks again while it admits no members: one side of a split admits none while it merges with the
-     * other. Hazelcast ends a member that is not admitted.
+     * Joins the cluster, and asks again while it admits no members: one side of a split admits none while it merges
+     * with the other. Hazelcast ends a member that is not admitted.
      *
      * @throws StartRefusedException if the cluster still admits none after {@code timeout}
      */

@@ -11,7 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.springframework.util.ReflectionUtils;
 
-/** Reaches behind the public interface of Hazelcast. {@code HazelcastInternalsTests} checks what the compiler cannot. */
+/**
+ * Reaches behind the public interface of Hazelcast. {@code HazelcastInternalsTests} checks what the compiler cannot.
+ */
 public final class HazelcastInternals {
     // Hazelcast tells some events only to its log
     static final String REFUSAL_LOGGER = "com.hazelcast.security";

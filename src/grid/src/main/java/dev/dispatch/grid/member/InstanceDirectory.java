@@ -12,8 +12,8 @@ public interface InstanceDirectory {
     List<String> databaseHosts();
 
     /**
-     * Records where this member listens, and then reads the rows of the others. So of two members that start together, one finds the other.
-     * Does not wait for a database that is away.
+     * Records where this member listens, and then reads the rows of the others. So of two members that start together,
+     * one finds the other. Does not wait for a database that is away.
      */
     void publish(InetSocketAddress address);
 

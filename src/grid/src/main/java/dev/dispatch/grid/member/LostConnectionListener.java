@@ -11,12 +11,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Detects a killed member at once: it suspects a member whose connection is lost and whose port accepts no new one. The master, which is the
- * oldest member, removes a member that it suspects. If the master itself is suspected, the next oldest member takes its place.
+ * Detects a killed member at once: it suspects a member whose connection is lost and whose port accepts no new one. The
+ * master, which is the oldest member, removes a member that it suspects. If the master itself is suspected, the next
+ * oldest member takes its place.
  *
- * <p>Hazelcast 5.7 ignores failed connection attempts that were made to transmit a packet, and makes one attempt at a time. On a
- * busy cluster, a host whose address had vanished was therefore suspected either after 0.1 s or, by the heartbeat timeout, after
- * 5.8 s. {@code hazelcast.connection.monitor.max.faults=0} would also suspect a live member whose connection breaks.
+ * <p>Hazelcast 5.7 ignores failed connection attempts that were made to transmit a packet, and makes one attempt at a
+ * time. On a busy cluster, a host whose address had vanished was therefore suspected either after 0.1 s or, by the
+ * heartbeat timeout, after 5.8 s. {@code hazelcast.connection.monitor.max.faults=0} would also suspect a live member
+ * whose connection breaks.
  */
 record LostConnectionListener(Node node, Predicate<Address> probe) implements ConnectionListener<ServerConnection> {
     private static final int ATTEMPTS = 2;

@@ -15,9 +15,9 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Restores the address of the master after Hazelcast has cleared it by mistake.
  *
- * <p>Hazelcast 5.7 clears the address when an attempt to join takes a second, or loses its connection. If the join has completed meanwhile, it
- * warns, and clears the address all the same. The member then cannot be promoted, and the master removes it with the next view, up to 60 s
- * later. That warning is the only hook.
+ * <p>Hazelcast 5.7 clears the address when an attempt to join takes a second, or loses its connection. If the join has
+ * completed meanwhile, it warns, and clears the address all the same. The member then cannot be promoted, and the
+ * master removes it with the next view, up to 60 s later. That warning is the only hook.
  */
 final class MasterAddressRepair implements LogListener {
 

@@ -28,11 +28,16 @@ import org.slf4j.LoggerFactory;
 
 /** Where to search for other members. Names are resolved anew before each search. Thread-safe. */
 public class MemberAddresses extends TcpIpConfig {
-    /** How long a start waits for names that cannot be resolved. A JVM remembers a failed lookup for 10 s, unless it is told otherwise. */
+    /**
+     * How long a start waits for names that cannot be resolved. A JVM remembers a failed lookup for 10 s, unless it is
+     * told otherwise.
+     */
     private static final Duration LOOKUP_TIMEOUT =
             Duration.ofSeconds("1".equals(Security.getProperty("networkaddress.cache.negative.ttl")) ? 15 : 25);
 
-    /** How long a start waits for a headless service. CoreDNS can cache an answer for 30 s, and the JVM for 30 s more. */
+    /**
+     * How long a start waits for a headless service. CoreDNS can cache an answer for 30 s, and the JVM for 30 s more.
+     */
     private static final Duration SERVICE_TIMEOUT = Duration.ofSeconds(65);
 
     private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(1);
@@ -66,11 +71,11 @@ public class MemberAddresses extends TcpIpConfig {
     }
 
     /**
-     * Waits until all names are known: after one failed lookup, a member would start a cluster of its own. After a timeout it does,
-     * because the other members may never have run.
+     * Waits until all names are known: after one failed lookup, a member would start a cluster of its own. After a
+     * timeout it does, because the other members may never have run.
      *
-     * @throws StartRefusedException if an address is invalid, or if the name of a headless service is still unknown, which includes
-     *     this member
+     * @throws StartRefusedException if an address is invalid, or if the name of a headless service is still unknown,
+     *     which includes this member
      */
     void awaitNames() {
         getMembers();
@@ -153,7 +158,9 @@ public class MemberAddresses extends TcpIpConfig {
         return matcher.matches() ? matcher.group(1) : member;
     }
 
-    /** All addresses of a host, and 20 ports on loopback. By default, Hazelcast uses one address and tries three ports. */
+    /**
+     * All addresses of a host, and 20 ports on loopback. By default, Hazelcast uses one address and tries three ports.
+     */
     private Stream<String> addresses(String member) {
         Matcher matcher = HOST_AND_PORT.matcher(member);
         if (matcher.matches()) {
@@ -169,7 +176,9 @@ public class MemberAddresses extends TcpIpConfig {
                         : Stream.of(text(address, cluster.port())));
     }
 
-    /** Includes the own loopback address, such as 127.0.1.1, where the other members of this machine are likely to be. */
+    /**
+     * Includes the own loopback address, such as 127.0.1.1, where the other members of this machine are likely to be.
+     */
     private Stream<String> onThisMachine(InetAddress loopback) {
         return Stream.of(loopback, bind)
                 .filter(InetAddress::isLoopbackAddress)

@@ -27,8 +27,8 @@ public final class MemberNetwork {
     static final List<String> DEFAULT_ROUTE_TARGETS = List.of("192.0.2.1", "2001:db8::1");
 
     /**
-     * Orders addresses by how far they reach. A link-local address ends at the next router: on EKS with IPv6, each pod has one for
-     * outgoing IPv4 connections, which other nodes cannot reach.
+     * Orders addresses by how far they reach. A link-local address ends at the next router: on EKS with IPv6, each pod
+     * has one for outgoing IPv4 connections, which other nodes cannot reach.
      */
     static final Comparator<InetAddress> WIDEST_SCOPE_FIRST =
             Comparator.comparing(InetAddress::isLoopbackAddress).thenComparing(InetAddress::isLinkLocalAddress);
@@ -36,8 +36,9 @@ public final class MemberNetwork {
     private MemberNetwork() {}
 
     /**
-     * Uses Hazelcast's advanced network, which has an endpoint for members only. The default endpoint also serves Hazelcast clients. Its
-     * connection to a frozen member keeps an I/O thread busy for good, so the live members on that thread would be lost, too.
+     * Uses Hazelcast's advanced network, which has an endpoint for members only. The default endpoint also serves
+     * Hazelcast clients. Its connection to a frozen member keeps an I/O thread busy for good, so the live members on
+     * that thread would be lost, too.
      */
     static void configure(Config config, DispatchProperties properties, @Nullable InstanceDirectory directory) {
         Cluster cluster = properties.cluster();
@@ -79,8 +80,8 @@ public final class MemberNetwork {
     }
 
     /**
-     * The address of this machine in the network in which {@code join} looks for other members. If no interface has the address of a member,
-     * Hazelcast would take the first one, such as that of a container engine.
+     * The address of this machine in the network in which {@code join} looks for other members. If no interface has the
+     * address of a member, Hazelcast would take the first one, such as that of a container engine.
      */
     public static Optional<InetAddress> addressTowards(JoinConfig join) {
         List<String> others = join.getMulticastConfig().isEnabled()
@@ -92,8 +93,9 @@ public final class MemberNetwork {
     }
 
     /**
-     * Chooses the address of this machine by which it reaches the {@code others}. An own address among them wins; otherwise the first route
-     * decides. Link-local and loopback addresses are the last resort, because the name of a machine can stand for 127.0.1.1.
+     * Chooses the address of this machine by which it reaches the {@code others}. An own address among them wins;
+     * otherwise the first route decides. Link-local and loopback addresses are the last resort, because the name of a
+     * machine can stand for 127.0.1.1.
      */
     static Optional<InetAddress> addressTowards(List<String> others) {
         Map<InetAddress, InetAddress> sources = new LinkedHashMap<>();

@@ -26,8 +26,8 @@ import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 
 /**
- * Plugs the classes of this package into a Hazelcast member while Hazelcast builds it: TLS, the joiner, failure detection and the
- * publication of migrations. It also records why a start has failed, which Hazelcast only logs.
+ * Plugs the classes of this package into a Hazelcast member while Hazelcast builds it: TLS, the joiner, failure
+ * detection and the publication of migrations. It also records why a start has failed, which Hazelcast only logs.
  */
 final class MemberNodeContext extends DefaultNodeContext {
     private static final String PROBE = "handshake-probe";

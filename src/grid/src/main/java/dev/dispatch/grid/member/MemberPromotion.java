@@ -24,11 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Switches the local member between its two roles. It joins as a lite member, which holds no data. After its promotion to a data member,
- * rosters migrate to it. A drain demotes it again.
+ * Switches the local member between its two roles. It joins as a lite member, which holds no data. After its promotion
+ * to a data member, rosters migrate to it. A drain demotes it again.
  */
 public final class MemberPromotion {
-    /** The oldest member promotes others. If it freezes meanwhile, it is lost after some seconds, and the next one is asked. */
+    /**
+     * The oldest member promotes others. If it freezes meanwhile, it is lost after some seconds, and the next one is
+     * asked.
+     */
     private static final Retry RETRY = new Retry(
             Duration.ofSeconds(60),
             List.of(
@@ -60,8 +63,8 @@ public final class MemberPromotion {
     }
 
     /**
-     * Otherwise Hazelcast initializes these classes during the first migration, which delays all rosters of that partition thread. The
-     * initialization is slow, because it starts the JVM's MBean server and a JSON parser.
+     * Otherwise Hazelcast initializes these classes during the first migration, which delays all rosters of that
+     * partition thread. The initialization is slow, because it starts the JVM's MBean server and a JSON parser.
      */
     private static void initializeMapClasses() {
         try {
@@ -72,7 +75,10 @@ public final class MemberPromotion {
         }
     }
 
-    /** Moves all data to other members, and makes the local one a lite member. Returns false if the caller must try again. */
+    /**
+     * Moves all data to other members, and makes the local one a lite member. Returns false if the caller must try
+     * again.
+     */
     public static boolean demote(HazelcastInstance hazelcast) {
         Cluster cluster = hazelcast.getCluster();
         try {
@@ -89,8 +95,9 @@ public final class MemberPromotion {
     }
 
     /**
-     * Hazelcast 5.7 repeats its request after 5 s, and counts the first one against the second. If only one other data member remains, it
-     * refuses all further requests, although the data migrates. The member would stay empty, and could not be promoted either.
+     * Hazelcast 5.7 repeats its request after 5 s, and counts the first one against the second. If only one other data
+     * member remains, it refuses all further requests, although the data migrates. The member would stay empty, and
+     * could not be promoted either.
      */
     private static void completeDemotion(Node node) {
         InternalPartitionServiceImpl partitions = node.partitionService;
@@ -105,8 +112,8 @@ public final class MemberPromotion {
     }
 
     /**
-     * Cancels the demotion of a member if the local one is the master. Hazelcast would not do that when the other data members are gone, and
-     * would leave their partitions without an owner.
+     * Cancels the demotion of a member if the local one is the master. Hazelcast would not do that when the other data
+     * members are gone, and would leave their partitions without an owner.
      */
     public static void cancelDemotion(HazelcastInstance hazelcast, Member member) {
         Node node = node(hazelcast);

@@ -25,8 +25,8 @@ import org.springframework.stereotype.Component;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Resets the member in place, so that it can join another cluster. This replaces Hazelcast's merges where a member list decides which side
- * of a split goes on. Thread-safe.
+ * Resets the member in place, so that it can join another cluster. This replaces Hazelcast's merges where a member list
+ * decides which side of a split goes on. Thread-safe.
  */
 @Component
 public class MemberReset {
@@ -66,11 +66,12 @@ public class MemberReset {
     }
 
     /**
-     * Drops all data, and joins the cluster of the given members as a lite member with a new id. Lifecycle listeners get {@code MERGING} and
-     * {@code MERGED}; membership listeners are not told of the members that were left behind.
+     * Drops all data, and joins the cluster of the given members as a lite member with a new id. Lifecycle listeners
+     * get {@code MERGING} and {@code MERGED}; membership listeners are not told of the members that were left behind.
      *
-     * <p>The member stays alone unless all given members answer. If two members cannot reach each other, Hazelcast removes either one, so
-     * each attempt could evict a listed instance. A lite member that is alone, and would stay so, is not reset.
+     * <p>The member stays alone unless all given members answer. If two members cannot reach each other, Hazelcast
+     * removes either one, so each attempt could evict a listed instance. A lite member that is alone, and would stay
+     * so, is not reset.
      *
      * <p>Does not block. While a reset is under way, another call only returns its future.
      */
@@ -139,7 +140,10 @@ public class MemberReset {
         return isEnabled(node.getConfig()) && node.getClusterService().isJoinedBefore();
     }
 
-    /** Joins the cluster of {@code target}, or else stays alone. Hazelcast's joiners would try for five minutes, and then end the member. */
+    /**
+     * Joins the cluster of {@code target}, or else stays alone. Hazelcast's joiners would try for five minutes, and
+     * then end the member.
+     */
     static void join(Node node, @Nullable Address target) {
         ClusterServiceImpl cluster = node.getClusterService();
         for (int attempt = 0; attempt < ATTEMPTS && target != null && !cluster.isJoined(); attempt++) {

@@ -94,7 +94,10 @@ public final class MigrationPacer implements MigrationInterceptor {
         noteEnd(participant, migration);
     }
 
-    /** False except at the master. Hazelcast assigns up to seven replicas, but only the owner and the backups hold rosters. */
+    /**
+     * False except at the master. Hazelcast assigns up to seven replicas, but only the owner and the backups hold
+     * rosters.
+     */
     private boolean copiesRosters(MigrationParticipant participant, MigrationInfo migration) {
         return participant == MigrationParticipant.MASTER && migration.getDestinationNewReplicaIndex() <= backups;
     }

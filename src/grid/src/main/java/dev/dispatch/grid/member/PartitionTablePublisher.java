@@ -12,12 +12,16 @@ import java.util.concurrent.RejectedExecutionException;
 /**
  * Has the master send the partition table to all members after each migration.
  *
- * <p>A partition refuses all operations from the start of its migration until its owner learns of the end. Hazelcast 5.7 announces completed
- * migrations only in batches of ten. So a roster would take no turns and no calls while up to nine other partitions move.
+ * <p>A partition refuses all operations from the start of its migration until its owner learns of the end. Hazelcast
+ * 5.7 announces completed migrations only in batches of ten. So a roster would take no turns and no calls while up to
+ * nine other partitions move.
  */
 record PartitionTablePublisher(Node node) implements MigrationInterceptor {
 
-    /** Hazelcast holds the lock of the table, and changes the table next. So another thread reads the table with this migration. */
+    /**
+     * Hazelcast holds the lock of the table, and changes the table next. So another thread reads the table with this
+     * migration.
+     */
     @Override
     public void onMigrationCommit(MigrationParticipant participant, MigrationInfo migration) {
         if (participant == MigrationParticipant.MASTER) {
@@ -29,7 +33,10 @@ record PartitionTablePublisher(Node node) implements MigrationInterceptor {
         }
     }
 
-    /** Best effort, because the batch follows. Like Hazelcast, it sends nothing while the master repairs the table after the loss of a member. */
+    /**
+     * Best effort, because the batch follows. Like Hazelcast, it sends nothing while the master repairs the table after
+     * the loss of a member.
+     */
     private void publish() {
         PartitionRuntimeState table = node.partitionService.createPartitionState();
         if (table == null || !node.isMaster() || !node.partitionService.areMigrationTasksAllowed()) {

@@ -41,7 +41,10 @@ public final class PeerQuery<Q extends Record, A> {
     private final HazelcastInstance hazelcast;
     private final Duration timeout;
 
-    /** Sends the questions, because the first use of an executor or of a type waits for all members. Has no thread at rest. */
+    /**
+     * Sends the questions, because the first use of an executor or of a type waits for all members. Has no thread at
+     * rest.
+     */
     private final Executor sender;
 
     public PeerQuery(HazelcastInstance hazelcast, Duration timeout) {

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.function.ThrowingFunction;
 
 /**
- * Tries the port of a new member from another one. Hazelcast admits a member behind a firewall over its outgoing connections, but members
- * that start later could not connect to it.
+ * Tries the port of a new member from another one. Hazelcast admits a member behind a firewall over its outgoing
+ * connections, but members that start later could not connect to it.
  */
 record PortCheck(String host, int port) {
     /** Linux sends a lost SYN again after a second. */
@@ -36,7 +36,10 @@ record PortCheck(String host, int port) {
         return Probes.isReachable(new Address(host, port), CONNECT_MILLIS);
     }
 
-    /** Asks the oldest other member that answers. If it cannot connect, the local member leaves and the start is refused. */
+    /**
+     * Asks the oldest other member that answers. If it cannot connect, the local member leaves and the start is
+     * refused.
+     */
     static void require(HazelcastInstance hazelcast) {
         Address own = hazelcast.getCluster().getLocalMember().getAddress();
         PortCheck check = new PortCheck(own.getHost(), own.getPort());

@@ -17,7 +17,9 @@ public final class ProcessShutdown {
         }
     }
 
-    /** Ends a start that a signal has interrupted. Otherwise the member would join the cluster only to leave it again. */
+    /**
+     * Ends a start that a signal has interrupted. Otherwise the member would join the cluster only to leave it again.
+     */
     public static void refuseStartIfInProgress() {
         if (inProgress()) {
             throw new StartRefusedException("Stopped during the start");

@@ -29,15 +29,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * Finds other members by TCP: a cluster to join at the start, and the other half of a split to merge with. It considers only members that
- * are reachable.
+ * Finds other members by TCP: a cluster to join at the start, and the other half of a split to merge with. It considers
+ * only members that are reachable.
  *
- * <p>Hazelcast 5.7 would wait for addresses that do not answer, such as those of a frozen member or another program: at the start for five
- * minutes, and in each search after a split for five seconds per address. Members that start at the same time cannot miss each other: each
- * listens before it searches.
+ * <p>Hazelcast 5.7 would wait for addresses that do not answer, such as those of a frozen member or another program: at
+ * the start for five minutes, and in each search after a split for five seconds per address. Members that start at the
+ * same time cannot miss each other: each listens before it searches.
  *
- * <p>It merges only when it reaches all members of the other half. Otherwise the migrations to and from the members that are out of reach
- * would block each other, and the whole cluster with them.
+ * <p>It merges only when it reaches all members of the other half. Otherwise the migrations to and from the members
+ * that are out of reach would block each other, and the whole cluster with them.
  *
  * <p>With a member list, a member joins only if all living listed instances answer. If two members cannot reach each
  * other, Hazelcast removes one of them. So without this check, a joining member could evict a listed instance.
@@ -90,7 +90,10 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
         }
     }
 
-    /** Returns whether a member has answered. A member that has connected by itself does not count, because DNS may hide others. */
+    /**
+     * Returns whether a member has answered. A member that has connected by itself does not count, because DNS may hide
+     * others.
+     */
     private boolean search() {
         silent.clear();
         Map<Address, HandshakeProbe.Answer> answers = Probes.inParallel(getPossibleAddresses(), probe::ask);
@@ -108,7 +111,10 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
         return answers.containsValue(HandshakeProbe.Answer.MEMBER);
     }
 
-    /** Lets a member that has started later take part in Hazelcast's election of the first master. Two members could win if they asked different voters. */
+    /**
+     * Lets a member that has started later take part in Hazelcast's election of the first master. Two members could win
+     * if they asked different voters.
+     */
     @Override
     public void connectionAdded(ServerConnection connection) {
         Address caller = connection.getRemoteAddress();
@@ -129,7 +135,10 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
     @Override
     public void connectionRemoved(ServerConnection connection) {}
 
-    /** Refuses to vote for a caller that is not a voter here yet. Otherwise this member could elect the caller, and then itself. */
+    /**
+     * Refuses to vote for a caller that is not a voter here yet. Otherwise this member could elect the caller, and then
+     * itself.
+     */
     @Override
     public boolean isClaimingMastership() {
         return super.isClaimingMastership() || callers.get() > 0;
@@ -155,8 +164,9 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
     }
 
     /**
-     * Asks silent instances again as long as the database says that they live, unless another member admits this one. On a busy host, the first
-     * TLS handshake of a process can take longer than a probe waits, and this member would start a second cluster.
+     * Asks silent instances again as long as the database says that they live, unless another member admits this one.
+     * On a busy host, the first TLS handshake of a process can take longer than a probe waits, and this member would
+     * start a second cluster.
      */
     private void awaitSilentInstances() {
         long start = System.nanoTime();

@@ -24,8 +24,9 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Derives the Compact type of a record. Each component is a field of the same name, so renaming a component changes the
- * protocol. A field that is missing in the data is read as zero, empty or, for enums and records, null. An unknown constant, of a
- * newer member, is read as {@code OTHER}, or null if the enum has none; the record then chooses a default.
+ * protocol. A field that is missing in the data is read as zero, empty or, for enums and records, null. An unknown
+ * constant, of a newer member, is read as {@code OTHER}, or null if the enum has none; the record then chooses a
+ * default.
  */
 public final class RecordCodec<T extends Record> {
     /** How components of one type are read and written. */

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ExceptionTypeFilter;
 
 /**
- * Repeats an idempotent call after certain failures, while the local member runs. Spring's {@code RetryTemplate} has no timeout in
- * Spring Boot 4.0.0.
+ * Repeats an idempotent call after certain failures, while the local member runs. Spring's {@code RetryTemplate} has no
+ * timeout in Spring Boot 4.0.0.
  *
  * @param timeout after which the last failure is thrown
  * @param failures the exceptions, or causes of exceptions, that are retried

@@ -6,8 +6,8 @@ import dev.dispatch.grid.settings.DispatchProperties;
 import java.util.LongSummaryStatistics;
 
 /**
- * Estimates the memory of the cluster that workers can use. Partitions are spread evenly, so the instance with the smallest
- * heap is the limit.
+ * Estimates the memory of the cluster that workers can use. Partitions are spread evenly, so the instance with the
+ * smallest heap is the limit.
  */
 public class HeapCapacity {
     /**

@@ -14,8 +14,8 @@ import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
 
 /**
- * Which page of workers somebody asks for. The constructor and all methods throw an {@link IllegalArgumentException} for a malformed
- * value; its message says which and what is allowed.
+ * Which page of workers somebody asks for. The constructor and all methods throw an {@link IllegalArgumentException}
+ * for a malformed value; its message says which and what is allowed.
  *
  * @param search part of the names, case-insensitive; empty for all workers
  * @param page from 0
@@ -79,7 +79,8 @@ public record PageRequest(String search, WorkerOrder order, boolean descending, 
     }
 
     /**
-     * Decodes a query string. Rejects unknown and repeated parameters: ignoring a mistyped one could terminate the wrong workers.
+     * Decodes a query string. Rejects unknown and repeated parameters: ignoring a mistyped one could terminate the
+     * wrong workers.
      *
      * @param query not the parameters of a request: containers drop a malformed one, or answer with an error page
      */

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for the answer to an idempotent request, and retries the request until {@link CallTimes#TIMEOUT}. In each method, {@code start} is the
- * {@code nanoTime} at which the call began.
+ * Waits for the answer to an idempotent request, and retries the request until {@link CallTimes#TIMEOUT}. In each
+ * method, {@code start} is the {@code nanoTime} at which the call began.
  */
 public record RequestRetrier(Rosters rosters, Instances instances, LongSupplier nanoTime, LongConsumer parkNanos) {
 
@@ -32,7 +32,9 @@ public record RequestRetrier(Rosters rosters, Instances instances, LongSupplier 
         return await(start, call.get(), call, isLoaded);
     }
 
-    /** Waits for an answer, and repeats the call if members leave or do not answer, or if rosters are not loaded yet. */
+    /**
+     * Waits for an answer, and repeats the call if members leave or do not answer, or if rosters are not loaded yet.
+     */
     <R extends @Nullable Object> R await(
             long start, CompletionStage<R> sent, Supplier<CompletionStage<R>> call, Predicate<R> isLoaded) {
         CompletionStage<R> answer = sent;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends commands and queries to the rosters of one kind if the gate allows it, and waits for the answers. A command is
- * retried until its owner and backups acknowledge it, for ten seconds at most. A retried command keeps its id, so it
- * is executed once. Thread-safe.
+ * retried until its owner and backups acknowledge it, for ten seconds at most. A retried command keeps its id, so it is
+ * executed once. Thread-safe.
  */
 public abstract class RetryingClient implements RosterClient {
     public static final Duration RETRY_DELAY = Duration.ofMillis(20);
@@ -87,7 +87,10 @@ public abstract class RetryingClient implements RosterClient {
         return rosters.locate(worker);
     }
 
-    /** Executes one command for each roster, in parallel. {@code copy} makes the operation that carries a command once, and {@code ticket} is from the gate. */
+    /**
+     * Executes one command for each roster, in parallel. {@code copy} makes the operation that carries a command once,
+     * and {@code ticket} is from the gate.
+     */
     protected final <R> Map<Integer, R> deliver(
             Map<Integer, ? extends RosterCommand<R>> commands,
             Function<RosterCommand<R>, EntryProcessor<Integer, Roster, @Nullable R>> copy,

@@ -19,7 +19,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Changes and queries the rosters of one kind, either in the cluster or in a unit test. Methods block until they have the answer, unless they return a future. */
+/**
+ * Changes and queries the rosters of one kind, either in the cluster or in a unit test. Methods block until they have
+ * the answer, unless they return a future.
+ */
 public interface RosterClient {
     int PAGE_SIZE = 1_000;
     Roster.Slice NO_WORKERS = new Roster.Slice(0, 0, List.of());
@@ -44,7 +47,9 @@ public interface RosterClient {
     /** Rosters that do not exist yet have no answer. */
     <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query);
 
-    /** Asks one roster for workers. In a cluster, it does not block, and fails where {@link #query} would wait or retry. */
+    /**
+     * Asks one roster for workers. In a cluster, it does not block, and fails where {@link #query} would wait or retry.
+     */
     default CompletableFuture<Roster.Slice> queryOnce(int key, RosterQuery<Roster.Slice> query) {
         return CompletableFuture.completedFuture(query(Set.of(key), query).getOrDefault(key, NO_WORKERS));
     }
@@ -126,8 +131,8 @@ public interface RosterClient {
     }
 
     /**
-     * The workers of a roster, read page by page in the order of their names. Lists the names first, so it returns no worker twice, and
-     * each one that lives throughout.
+     * The workers of a roster, read page by page in the order of their names. Lists the names first, so it returns no
+     * worker twice, and each one that lives throughout.
      */
     default Stream<List<WorkerSnapshot>> pages(int key) {
         RosterQuery.Names all = query(Set.of(key), new RosterQuery.ListNames()).get(key);

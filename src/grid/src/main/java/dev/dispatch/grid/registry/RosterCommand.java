@@ -9,9 +9,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of a roster, executed by its owner and replayed by its backups. If the roster is not loaded, it does nothing, and
- * answers null. Several partition threads may share one instance, and it may arrive before the application context is ready, so it has no
- * mutable state and looks up no beans.
+ * A change of a roster, executed by its owner and replayed by its backups. If the roster is not loaded, it does
+ * nothing, and answers null. Several partition threads may share one instance, and it may arrive before the application
+ * context is ready, so it has no mutable state and looks up no beans.
  *
  * <p>These rules hold for all code that touches a roster:
  *
@@ -54,7 +54,10 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
         return this;
     }
 
-    /** This command with the wall clock of the owner. A command that makes something due needs that, because the caller's clock may differ. */
+    /**
+     * This command with the wall clock of the owner. A command that makes something due needs that, because the
+     * caller's clock may differ.
+     */
     default RosterCommand<R> at(long ownerTime) {
         return this;
     }
@@ -84,7 +87,10 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
         }
     }
 
-    /** Creates a roster from the store, unless it exists; answers whether it did. The sender must not use the roster afterwards. */
+    /**
+     * Creates a roster from the store, unless it exists; answers whether it did. The sender must not use the roster
+     * afterwards.
+     */
     record LoadRoster(Roster loaded) implements EntryProcessor<Integer, Roster, Boolean> {
         @Override
         public Boolean process(Entry<Integer, @Nullable Roster> entry) {
@@ -97,7 +103,8 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
     }
 
     /**
-     * Merges a roster of the other half of a split into the present one. Repeating it changes nothing, and always answers true.
+     * Merges a roster of the other half of a split into the present one. Repeating it changes nothing, and always
+     * answers true.
      *
      * @param other not changed, and not kept
      */

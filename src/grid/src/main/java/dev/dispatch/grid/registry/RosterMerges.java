@@ -21,8 +21,8 @@ import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Merges the rosters of this instance into the cluster that it rejoins after a split, and then the data that depends
- * on them. Each merge is idempotent, and is retried until the owner and the backups acknowledge it.
+ * Merges the rosters of this instance into the cluster that it rejoins after a split, and then the data that depends on
+ * them. Each merge is idempotent, and is retried until the owner and the backups acknowledge it.
  *
  * <p>Hazelcast also merges the rosters, but tries only once. If the link broke again, terminated workers would return,
  * and acknowledged workers would be lost.
@@ -114,7 +114,10 @@ public class RosterMerges implements Gate.MergeProgress, LifecycleListener, Auto
         }
     }
 
-    /** Sends all at once, because each may wait for a backup. What is answered after another merge has begun is sent again. */
+    /**
+     * Sends all at once, because each may wait for a backup. What is answered after another merge has begun is sent
+     * again.
+     */
     private void send(Queue<Supplier<CompletionStage<Boolean>>> merges, int since) {
         List<CompletableFuture<?>> answers = new ArrayList<>();
         merges.forEach(merge -> logged(() -> answers.add(merge.get()

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads each roster of a kind once. Reads small rosters in batches, because their pages would take two round trips each.
- * Thread-safe.
+ * Reads each roster of a kind once. Reads small rosters in batches, because their pages would take two round trips
+ * each. Thread-safe.
  */
 final class RosterScan {
     /** A roster with more workers is read by pages. */

@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All rosters of the cluster, one per partition. The key of a roster is the smallest number that hashes to its partition. A worker
- * belongs to the roster of the partition of its name, and lives at the owner of that partition.
+ * All rosters of the cluster, one per partition. The key of a roster is the smallest number that hashes to its
+ * partition. A worker belongs to the roster of the partition of its name, and lives at the owner of that partition.
  */
 public class Rosters {
     private final IMap<Integer, Roster> map;
@@ -123,8 +123,8 @@ public class Rosters {
     }
 
     /**
-     * Whether all rosters have been loaded since this instance started; always true without a store. Until then, this method asks their
-     * owners, and waits for a second at most. A later answer counts for the next call.
+     * Whether all rosters have been loaded since this instance started; always true without a store. Until then, this
+     * method asks their owners, and waits for a second at most. A later answer counts for the next call.
      */
     public boolean wereLoaded() {
         if (stored && !complete) {

@@ -26,9 +26,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Merges the sorted answers of rosters into pages. Sending workers costs more than searching them, so each roster is asked only
- * for its likely share of the page, and again if that is too few. For a deep page, samples of the rosters first tell where
- * to start.
+ * Merges the sorted answers of rosters into pages. Sending workers costs more than searching them, so each roster is
+ * asked only for its likely share of the page, and again if that is too few. For a deep page, samples of the rosters
+ * first tell where to start.
  *
  * @param deepPages has one permit, which returns after a pause: deep pages must leave processor time for turns
  */

@@ -1,5 +1,6 @@
 /**
- * The replicated rosters, the commands and queries that all rosters know, and the client that sends them. Begin with {@link RosterClient}.
+ * The replicated rosters, the commands and queries that all rosters know, and the client that sends them. Begin with
+ * {@link RosterClient}.
  */
 @NullMarked
 package dev.dispatch.grid.registry;

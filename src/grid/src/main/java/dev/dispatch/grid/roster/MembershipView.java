@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The members of the cluster, as one member sees them at one moment. It is sent with a command, so all replicas of a roster record
- * the same reason for a move.
+ * The members of the cluster, as one member sees them at one moment. It is sent with a command, so all replicas of a
+ * roster record the same reason for a move.
  *
  * @param leaving members which have announced a graceful shutdown, whether or not they are still present
  * @param drained members which are draining or drained

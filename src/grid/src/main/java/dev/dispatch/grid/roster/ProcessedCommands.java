@@ -8,8 +8,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers to recent commands, so that a retried command is answered as before and executed once. An answer is kept for two
- * minutes, long after its sender has given up, in 27 bytes. The answers to a batch are renewed while it is executed or repeated.
+ * The answers to recent commands, so that a retried command is answered as before and executed once. An answer is kept
+ * for two minutes, long after its sender has given up, in 27 bytes. The answers to a batch are renewed while it is
+ * executed or repeated.
  *
  * <p>Times are those of the cluster, by which the deadline of a call expires too.
  *

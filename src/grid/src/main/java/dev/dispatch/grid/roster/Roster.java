@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * The workers of one kind in one partition, which are replicated and moved together. A subclass says how they take
  * turns.
  *
- * <p>Besides its workers, a roster keeps its {@link ProcessedCommands} to deduplicate
- * retries, and {@link Tombstones} for merges. Its <em>home</em> is the member that takes its turns. The owner of
- * the partition becomes the home when it first asks for due turns.
+ * <p>Besides its workers, a roster keeps its {@link ProcessedCommands} to deduplicate retries, and {@link Tombstones}
+ * for merges. Its <em>home</em> is the member that takes its turns. The owner of the partition becomes the home when it
+ * first asks for due turns.
  *
- * <p>Every change is a deterministic function of the roster and the arguments, so replicas that replay the same
- * changes are equal. Not thread-safe: a roster is confined to its partition thread.
+ * <p>Every change is a deterministic function of the roster and the arguments, so replicas that replay the same changes
+ * are equal. Not thread-safe: a roster is confined to its partition thread.
  */
 public abstract class Roster {
     /** The deadline of something that is never due. */

@@ -11,7 +11,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a query over a roster: picks and counts matching workers. {@code snapshot} returns the worker of a slot. */
+/**
+ * One run of a query over a roster: picks and counts matching workers. {@code snapshot} returns the worker of a slot.
+ */
 final class RosterSearch {
     /** Samples use every tenth slot: sorting all would delay due turns by 20 ms in a roster of 20,000 workers. */
     private static final int SAMPLED = 10;
@@ -51,7 +53,10 @@ final class RosterSearch {
         return slice(first.stream().sorted(order));
     }
 
-    /** About every {@code step}-th worker in the order of the query; the step is a multiple of ten. Counts only a part of the workers. */
+    /**
+     * About every {@code step}-th worker in the order of the query; the step is a multiple of ten. Counts only a part
+     * of the workers.
+     */
     Slice sample(int step) {
         List<Found> some = selected(SAMPLED).mapToObj(this::found).sorted(order).toList();
         int interval = step / SAMPLED;

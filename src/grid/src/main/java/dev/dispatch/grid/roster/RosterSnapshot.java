@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A copy of what all rosters have, as it is sent to another replica. All columns of workers have the same length. So have those of
- * commands, and those of each {@link TombstoneColumns}.
+ * A copy of what all rosters have, as it is sent to another replica. All columns of workers have the same length. So
+ * have those of commands, and those of each {@link TombstoneColumns}.
  *
  * @param commandsAt when each command was executed, in epoch milliseconds
  */

@@ -4,10 +4,12 @@ import dev.dispatch.grid.roster.RosterSnapshot.TombstoneColumns;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tombstones of one cause, by name. After a split brain, a merge uses them to remove workers that ended on either side. They are
- * kept for one hour, and at least the latest 32,768 of them. A longer split, or more ends in one roster, can bring a worker back.
+ * Tombstones of one cause, by name. After a split brain, a merge uses them to remove workers that ended on either side.
+ * They are kept for one hour, and at least the latest 32,768 of them. A longer split, or more ends in one roster, can
+ * bring a worker back.
  *
- * <p>A name has one tombstone, of its latest worker: the end of a worker implies the end of all earlier ones of its name.
+ * <p>A name has one tombstone, of its latest worker: the end of a worker implies the end of all earlier ones of its
+ * name.
  */
 public interface TombstoneTable {
     long RETENTION_MILLIS = 3_600_000;

@@ -7,7 +7,10 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers which workers of a roster have ended, so that a merge does not bring them back. Each cause has its own table. */
+/**
+ * Remembers which workers of a roster have ended, so that a merge does not bring them back. Each cause has its own
+ * table.
+ */
 public final class Tombstones {
     private final Map<Tombstone.Cause, TombstoneTable> tables = new EnumMap<>(Tombstone.Cause.class);
 
@@ -39,7 +42,10 @@ public final class Tombstones {
         return latest;
     }
 
-    /** Each worker of this name that enlisted up to the returned time has ended; {@link Long#MIN_VALUE} without a tombstone. */
+    /**
+     * Each worker of this name that enlisted up to the returned time has ended; {@link Long#MIN_VALUE} without a
+     * tombstone.
+     */
     long lastEnlistedAt(String name) {
         Tombstone last = find(name);
         return last == null ? Long.MIN_VALUE : last.enlistedAt();

@@ -5,9 +5,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The identity of a worker, unique in the cluster: 1 to 64 code points in NFC, with single spaces between words and without
- * control, format, line-separating or unpaired surrogate characters. Joiners between two visible characters are allowed: they are part of
- * emoji and of words in some languages.
+ * The identity of a worker, unique in the cluster: 1 to 64 code points in NFC, with single spaces between words and
+ * without control, format, line-separating or unpaired surrogate characters. Joiners between two visible characters are
+ * allowed: they are part of emoji and of words in some languages.
  */
 public record WorkerName(String value) {
     /** In code points. */
@@ -25,7 +25,8 @@ public record WorkerName(String value) {
     /**
      * Trims and normalizes a name.
      *
-     * @throws IllegalArgumentException if the name is empty, too long or contains a forbidden character; the message says which
+     * @throws IllegalArgumentException if the name is empty, too long or contains a forbidden character; the message
+     *     says which
      */
     public WorkerName {
         value = withSpaces(value);
@@ -46,8 +47,8 @@ public record WorkerName(String value) {
     }
 
     /**
-     * Trims and normalizes a name, without validating it. Keeps inner blanks, because earlier versions allowed any
-     * kind of space.
+     * Trims and normalizes a name, without validating it. Keeps inner blanks, because earlier versions allowed any kind
+     * of space.
      */
     public static String normalize(String name) {
         return Normalizer.normalize(name.strip(), Normalizer.Form.NFC);
@@ -60,7 +61,10 @@ public record WorkerName(String value) {
                 : BLANKS.matcher(normalize(name)).replaceAll(" ").strip();
     }
 
-    /** Whether a name has only visible ASCII characters, and single spaces between them. Such a name needs no regular expression. */
+    /**
+     * Whether a name has only visible ASCII characters, and single spaces between them. Such a name needs no regular
+     * expression.
+     */
     private static boolean isPlain(String name) {
         char previous = ' ';
         for (int place = 0; place < name.length(); place++) {

@@ -39,7 +39,10 @@ public record WorkerOrder(String field) {
         };
     }
 
-    /** Compares workers of any rosters. For {@link #CENTER} it compares names only: a snapshot does not say where the worker lives. */
+    /**
+     * Compares workers of any rosters. For {@link #CENTER} it compares names only: a snapshot does not say where the
+     * worker lives.
+     */
     public Comparator<WorkerSnapshot> comparator(SortKeys<?> keys) {
         return Comparator.<WorkerSnapshot>comparingLong(worker -> rank(keys, worker))
                 .thenComparing(WorkerSnapshot::name, BY_NAME);

@@ -24,7 +24,8 @@ public record WorkerSelection(
     /**
      * The selected workers of a roster.
      *
-     * @param lastEnlistedAt the latest enlistment among them, in epoch milliseconds; {@link Long#MIN_VALUE} if there are none
+     * @param lastEnlistedAt the latest enlistment among them, in epoch milliseconds; {@link Long#MIN_VALUE} if there
+     *     are none
      */
     public record Count(int workers, long lastEnlistedAt) {
         public static final Count NONE = new Count(0, Long.MIN_VALUE);
@@ -65,7 +66,10 @@ public record WorkerSelection(
         return names.stream().anyMatch(other.selectsName());
     }
 
-    /** The selected slots, highest first: removing a slot moves the last worker into it, and that worker is not selected. */
+    /**
+     * The selected slots, highest first: removing a slot moves the last worker into it, and that worker is not
+     * selected.
+     */
     public List<Integer> slots(WorkerColumns workers) {
         Predicate<String> selected = selectsName();
         IntStream slots = search == null

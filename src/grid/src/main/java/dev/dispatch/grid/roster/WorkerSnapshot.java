@@ -3,7 +3,8 @@ package dev.dispatch.grid.roster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker at one of its turns or at its end, as queries answer it and a store keeps it. Times are in milliseconds of the cluster's clock.
+ * A worker at one of its turns or at its end, as queries answer it and a store keeps it. Times are in milliseconds of
+ * the cluster's clock.
  *
  * @param name unique in the cluster
  * @param turns how many it has taken

@@ -16,7 +16,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param instanceName the name of this instance; by default its host and port, such as shop-7d9f:5701
  * @param city an alias of instance-name; ignored if that is set
- * @param bindAddress the address on which this instance listens; with the discovery database, by default the one that leads to the database
+ * @param bindAddress the address on which this instance listens; with the discovery database, by default the one that
+ *     leads to the database
  * @param password must be the same for all instances of a cluster; empty is unset
  */
 @ConfigurationProperties("dispatch")
@@ -93,7 +94,10 @@ public record DispatchProperties(
         return "the settings of Dispatch";
     }
 
-    /** How instances find each other: a list of addresses, multicast on the local network, a headless service's DNS name, or their rows in the store. */
+    /**
+     * How instances find each other: a list of addresses, multicast on the local network, a headless service's DNS
+     * name, or their rows in the store.
+     */
     public enum Discovery {
         TCP,
         MULTICAST,
@@ -111,9 +115,12 @@ public record DispatchProperties(
      * @param backups how many backups each worker has, which is how many instances can be lost at once
      * @param minimumInstances with fewer instances, no turns are taken and changes are refused
      * @param minimumCenters an alias of minimum-instances; ignored if that is set
-     * @param failureDetection how long an instance may be silent until the others take over its workers, in whole seconds
-     * @param tls whether instances encrypt their traffic and authenticate each other; by default beyond loopback, or with an SSL bundle
-     * @param sslBundle the name of an SSL bundle for that; by default the key comes from the store, or else from the password
+     * @param failureDetection how long an instance may be silent until the others take over its workers, in whole
+     *     seconds
+     * @param tls whether instances encrypt their traffic and authenticate each other; by default beyond loopback, or
+     *     with an SSL bundle
+     * @param sslBundle the name of an SSL bundle for that; by default the key comes from the store, or else from the
+     *     password
      */
     public record Cluster(
             @DefaultValue("dispatch") String name,
@@ -145,7 +152,8 @@ public record DispatchProperties(
      * @param url a PostgreSQL database
      * @param username of the database
      * @param password of the database
-     * @param acknowledge when a call that changes a worker returns; without a store, always when the backups have the change
+     * @param acknowledge when a call that changes a worker returns; without a store, always when the backups have the
+     *     change
      * @param dataSource the name of the application's DataSource bean; by default the primary or only one
      * @param initializeSchema whether Dispatch creates and upgrades the tables of workers
      */

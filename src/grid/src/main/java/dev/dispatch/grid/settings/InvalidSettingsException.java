@@ -15,7 +15,9 @@ import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.unit.DataSize;
 
-/** Refuses a start in one line that has each invalid property, its value and what is allowed. The line has no secrets. */
+/**
+ * Refuses a start in one line that has each invalid property, its value and what is allowed. The line has no secrets.
+ */
 public final class InvalidSettingsException extends StartRefusedException {
     private static final Set<String> SECRETS =
             Set.of("dispatch.password", "dispatch.store.url", "dispatch.store.password", "dispatch.monitoring.token");

@@ -51,7 +51,9 @@ public final class ListenAddress {
         return new InvalidSettingsException("dispatch.bind-address", properties.bindAddress(), allowed);
     }
 
-    /** Briefly binds {@code port}, or any free port if it is 0. Returns the bound port, or empty if none could be bound. */
+    /**
+     * Briefly binds {@code port}, or any free port if it is 0. Returns the bound port, or empty if none could be bound.
+     */
     public static OptionalInt tryPort(InetAddress bind, int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);

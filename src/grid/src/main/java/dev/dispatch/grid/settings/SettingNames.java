@@ -14,12 +14,18 @@ public final class SettingNames {
 
     private SettingNames() {}
 
-    /** The prefix of the settings of a kind, such as {@code dispatch.workers.deviceworker} for the bean {@code deviceWorker}. */
+    /**
+     * The prefix of the settings of a kind, such as {@code dispatch.workers.deviceworker} for the bean
+     * {@code deviceWorker}.
+     */
     public static ConfigurationPropertyName ofKind(String kind) {
         return ConfigurationPropertyName.adapt(WORKERS + "." + kind, '.');
     }
 
-    /** The prefix of the settings of a job, such as {@code dispatch.recurring.reports.senddaily} for {@code reports.sendDaily}. */
+    /**
+     * The prefix of the settings of a job, such as {@code dispatch.recurring.reports.senddaily} for
+     * {@code reports.sendDaily}.
+     */
     public static ConfigurationPropertyName ofJob(String job) {
         return ConfigurationPropertyName.adapt(JOBS + "." + job, '.');
     }

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the limits of settings, by their names after {@code dispatch.}, and collects all violations. Not Bean Validation: an application may lack it. */
+/**
+ * Checks the limits of settings, by their names after {@code dispatch.}, and collects all violations. Not Bean
+ * Validation: an application may lack it.
+ */
 public final class SettingsValidator {
     public static final int MAX_PORT = 65_535;
 

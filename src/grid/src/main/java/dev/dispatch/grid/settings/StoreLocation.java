@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record StoreLocation(@Nullable String url, @Nullable Path file) {
     /**
-     * Empty without a store. By default, instances on loopback have a file. Beyond loopback there is none by default, and SQLite is
-     * refused, as instances of other machines cannot share the file.
+     * Empty without a store. By default, instances on loopback have a file. Beyond loopback there is none by default,
+     * and SQLite is refused, as instances of other machines cannot share the file.
      */
     public static Optional<StoreLocation> of(DispatchProperties properties) {
         DispatchProperties.Store store = properties.store();

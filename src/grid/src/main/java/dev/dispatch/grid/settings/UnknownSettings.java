@@ -19,7 +19,9 @@ import org.springframework.boot.context.properties.source.IterableConfigurationP
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** Warns of each {@code dispatch.*} property that nothing reads. Prints no values: a mistyped password is still secret. */
+/**
+ * Warns of each {@code dispatch.*} property that nothing reads. Prints no values: a mistyped password is still secret.
+ */
 public final class UnknownSettings {
     private static final Logger log = LoggerFactory.getLogger(UnknownSettings.class);
 

@@ -22,8 +22,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.function.ThrowingSupplier;
 
 /**
- * The database of the application as the store. Beside a pool of HikariCP, the store has a connection of its own, so that it keeps up while
- * the pool is exhausted. From other pools it borrows a connection for each transaction. Thread-safe.
+ * The database of the application as the store. Beside a pool of HikariCP, the store has a connection of its own, so
+ * that it keeps up while the pool is exhausted. From other pools it borrows a connection for each transaction.
+ * Thread-safe.
  */
 public final class ApplicationDatabase {
     public static final String PLACE = "The database of the application";

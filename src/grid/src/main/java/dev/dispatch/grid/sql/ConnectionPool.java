@@ -20,8 +20,8 @@ import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * A minimal pool for the store's own connections, apart from any pool of the application. It has no limit, and reuses returned
- * connections. Thread-safe.
+ * A minimal pool for the store's own connections, apart from any pool of the application. It has no limit, and reuses
+ * returned connections. Thread-safe.
  */
 public final class ConnectionPool extends DelegatingDataSource implements AutoCloseable {
     private record Session(Connection connection, int generation, BooleanSupplier isExpired) {
@@ -59,7 +59,10 @@ public final class ConnectionPool extends DelegatingDataSource implements AutoCl
         return to(location, settings, false);
     }
 
-    /** {@code isDurable} has SQLite flush each commit. Otherwise a crash of the machine can lose the last commits, but damages nothing. */
+    /**
+     * {@code isDurable} has SQLite flush each commit. Otherwise a crash of the machine can lose the last commits, but
+     * damages nothing.
+     */
     public static ConnectionPool to(StoreLocation location, DispatchProperties.Store settings, boolean isDurable) {
         return location.file() != null
                 ? sqlite(location.file(), isDurable)
@@ -149,7 +152,10 @@ public final class ConnectionPool extends DelegatingDataSource implements AutoCl
         evict();
     }
 
-    /** Closes spare connections, which could go stale unnoticed, and checks the file; see {@link SqliteFile#reopenIfReplaced}. */
+    /**
+     * Closes spare connections, which could go stale unnoticed, and checks the file; see
+     * {@link SqliteFile#reopenIfReplaced}.
+     */
     public synchronized void maintain(BooleanSupplier creates, Runnable onReplaced) {
         while (idle.size() > 1) {
             idle.removeLast().close();

@@ -4,8 +4,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Gives a connection the settings that the store needs, and restores the former ones when it is closed. A connection from the pool of an
- * application may lack auto-commit and a timeout, and must go back unchanged.
+ * Gives a connection the settings that the store needs, and restores the former ones when it is closed. A connection
+ * from the pool of an application may lack auto-commit and a timeout, and must go back unchanged.
  */
 final class ConnectionSettings implements AutoCloseable {
     private final Connection connection;

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Runs statements and transactions on the database of a store. A failure of the database becomes a {@link StoreException}.
- * Thread-safe.
+ * Runs statements and transactions on the database of a store. A failure of the database becomes a
+ * {@link StoreException}. Thread-safe.
  */
 public class Database {
     /** If the database rejects more rows than this before it accepts any, it has failed as a whole. */
@@ -67,7 +67,10 @@ public class Database {
         return view(dataSource, timeout, true);
     }
 
-    /** Returns a view of this database that waits at most this long for an answer, even if a connection has a longer timeout. */
+    /**
+     * Returns a view of this database that waits at most this long for an answer, even if a connection has a longer
+     * timeout.
+     */
     public Database withStrictTimeout(Duration duration) {
         return view(dataSource, new NetworkTimeout(duration, true), needsPrimary);
     }
@@ -95,7 +98,10 @@ public class Database {
         return dialect.get();
     }
 
-    /** Adds the schema to the names of the tables, for a connection of the application. Connects if the store has never answered. */
+    /**
+     * Adds the schema to the names of the tables, for a connection of the application. Connects if the store has never
+     * answered.
+     */
     public String qualify(String sql) {
         if (!names.isLocated()) {
             var unused = query(this::tables);
@@ -112,8 +118,8 @@ public class Database {
     }
 
     /**
-     * Runs queries that must take their order from an index, in a table that is often empty. If a vacuum has found only empty pages, PostgreSQL
-     * expects one row in a table of any size, and would sort all rows for each page.
+     * Runs queries that must take their order from an index, in a table that is often empty. If a vacuum has found only
+     * empty pages, PostgreSQL expects one row in a table of any size, and would sort all rows for each page.
      */
     public <T> T queryByIndex(Function<JdbcTemplate, T> queries) {
         return query(jdbc -> dialect().runWithoutSorting(jdbc, queries));
@@ -127,7 +133,10 @@ public class Database {
         });
     }
 
-    /** Runs a transaction with the short timeouts of a save. It is rolled back unless the statements {@linkplain StatementPipeline#commit commit} it. */
+    /**
+     * Runs a transaction with the short timeouts of a save. It is rolled back unless the statements
+     * {@linkplain StatementPipeline#commit commit} it.
+     */
     public <T> T save(Function<StatementPipeline, T> statements) {
         return transact(dialect()::endWrite, jdbc -> {
             StatementPipeline pipeline = new StatementPipeline(dialect(), jdbc);
@@ -146,8 +155,9 @@ public class Database {
     }
 
     /**
-     * Runs a transaction that begins and ends by SQL statements. With {@code setAutoCommit(false)}, the driver of SQLite would begin the
-     * next transaction at each commit, and other instances could not write until the connection is back in the pool.
+     * Runs a transaction that begins and ends by SQL statements. With {@code setAutoCommit(false)}, the driver of
+     * SQLite would begin the next transaction at each commit, and other instances could not write until the connection
+     * is back in the pool.
      */
     private <T> T transact(Consumer<JdbcTemplate> restoreSession, Function<JdbcTemplate, T> transaction) {
         return withConnection(jdbc -> {
@@ -173,7 +183,10 @@ public class Database {
         return withConnection(checked(statements));
     }
 
-    /** Each use checks the server, because a session can outlive its demotion. A transaction that writes fails there by itself. */
+    /**
+     * Each use checks the server, because a session can outlive its demotion. A transaction that writes fails there by
+     * itself.
+     */
     private <T> Function<JdbcTemplate, T> checked(Function<JdbcTemplate, T> statements) {
         return needsPrimary ? jdbc -> dialect().runOnPrimary(jdbc, statements) : statements;
     }
@@ -201,8 +214,8 @@ public class Database {
     }
 
     /**
-     * Translates a failure of the database into a {@link StoreException}. Also replaces the connections, unless only a row was
-     * rejected.
+     * Translates a failure of the database into a {@link StoreException}. Also replaces the connections, unless only a
+     * row was rejected.
      */
     private RuntimeException translate(Exception failure) {
         SQLException cause = sqlCause(failure);
@@ -228,8 +241,8 @@ public class Database {
     }
 
     /**
-     * Replaces the connections before a failed task is retried. A session whose user was dropped fails with the same errors as a rejected
-     * row, for which {@link #translate} keeps the connections.
+     * Replaces the connections before a failed task is retried. A session whose user was dropped fails with the same
+     * errors as a rejected row, for which {@link #translate} keeps the connections.
      */
     public void reconnectAfter(StoreException failure) {
         if (failure.getCause() instanceof SQLException && dataSource instanceof ConnectionPool own) {
@@ -289,7 +302,10 @@ public class Database {
         });
     }
 
-    /** Returns the exception that refuses this database. Its message has the reason, and then the advice to use another database. */
+    /**
+     * Returns the exception that refuses this database. Its message has the reason, and then the advice to use another
+     * database.
+     */
     public StoreException refusal(String reason) {
         return new StoreException(
                 Terms.of("%s %s set dispatch.store.file or dispatch.store.url to another one")

@@ -54,14 +54,14 @@ public abstract class Dialect {
     /**
      * Begins a transaction that writes, on a connection with auto-commit.
      *
-     * @param idleTimeout after this idle time, the server ends the transaction; zero for never. Without a limit, the locks of a dead
-     *     connection would stay for hours
+     * @param idleTimeout after this idle time, the server ends the transaction; zero for never. Without a limit, the
+     *     locks of a dead connection would stay for hours
      */
     abstract void beginWrite(JdbcTemplate jdbc, Duration idleTimeout);
 
     /**
-     * Begins a save, with {@link #SAVE_IDLE_TIMEOUT} and {@link #SAVE_LOCK_TIMEOUT}. SQLite and H2 cannot end an idle transaction, and take
-     * the lock timeout from the connection.
+     * Begins a save, with {@link #SAVE_IDLE_TIMEOUT} and {@link #SAVE_LOCK_TIMEOUT}. SQLite and H2 cannot end an idle
+     * transaction, and take the lock timeout from the connection.
      */
     void beginSave(StatementPipeline pipeline) {
         beginWrite(pipeline.jdbc(), SAVE_IDLE_TIMEOUT);
@@ -119,7 +119,10 @@ public abstract class Dialect {
     /** The schemas in which the connection looks for tables, in that order. */
     abstract List<String> searchPath(JdbcTemplate jdbc);
 
-    /** The schemas that have all of these tables. Empty if the database has no search path, because then there is nothing to choose. */
+    /**
+     * The schemas that have all of these tables. Empty if the database has no search path, because then there is
+     * nothing to choose.
+     */
     List<String> schemasWith(JdbcTemplate jdbc, List<String> tables) {
         return List.of();
     }
@@ -151,12 +154,17 @@ public abstract class Dialect {
         return () -> {};
     }
 
-    /** Rolls back to a savepoint, given as the statement that has created it. The transaction and the savepoint stay. */
+    /**
+     * Rolls back to a savepoint, given as the statement that has created it. The transaction and the savepoint stay.
+     */
     void rollBackTo(JdbcTemplate jdbc, String savepoint) {
         jdbc.execute("ROLLBACK TO " + savepoint);
     }
 
-    /** Raises the isolation level if a pool has set it to READ UNCOMMITTED. PostgreSQL and SQLite never show uncommitted rows. */
+    /**
+     * Raises the isolation level if a pool has set it to READ UNCOMMITTED. PostgreSQL and SQLite never show uncommitted
+     * rows.
+     */
     public final JdbcTemplate committedOnly(JdbcTemplate jdbc) {
         if (this != POSTGRESQL && this != SQLITE) {
             jdbc.execute((ConnectionCallback<Connection>) connection -> {
@@ -180,23 +188,24 @@ public abstract class Dialect {
     }
 
     /**
-     * A condition for keyset pagination over a primary key of three columns. It selects the rows after the key in the named
-     * parameters, which have the names of the columns.
+     * A condition for keyset pagination over a primary key of three columns. It selects the rows after the key in the
+     * named parameters, which have the names of the columns.
      */
     public String afterKey(String first, String second, String third) {
         return "(%1$s, %2$s, %3$s) > (:%1$s, :%2$s, :%3$s)".formatted(first, second, third);
     }
 
     /**
-     * Whether {@link #afterKey} selects only rows with the same value in the first column. If not, the database sorts texts by code
-     * points.
+     * Whether {@link #afterKey} selects only rows with the same value in the first column. If not, the database sorts
+     * texts by code points.
      */
     public boolean pagesWithinFirstColumn() {
         return false;
     }
 
     /**
-     * An ORDER BY clause that reads an index backwards. It omits the fixed column, because MariaDB would sort all rows otherwise.
+     * An ORDER BY clause that reads an index backwards. It omits the fixed column, because MariaDB would sort all rows
+     * otherwise.
      *
      * @param fixedColumn the first column of the index, which the query compares with one value
      * @param order the other columns, each with DESC
@@ -222,8 +231,8 @@ public abstract class Dialect {
     }
 
     /**
-     * The type of a column with the time of the insertion, for the history of scripts. Empty if DDL is not transactional: such a database
-     * gets no history, and its scripts must be idempotent.
+     * The type of a column with the time of the insertion, for the history of scripts. Empty if DDL is not
+     * transactional: such a database gets no history, and its scripts must be idempotent.
      */
     Optional<String> historyTimestampType() {
         return Optional.empty();
@@ -245,7 +254,10 @@ public abstract class Dialect {
         return Optional.empty();
     }
 
-    /** Whether a statement failed because it adds a column that exists. For databases without {@code ADD COLUMN IF NOT EXISTS}. */
+    /**
+     * Whether a statement failed because it adds a column that exists. For databases without {@code ADD COLUMN IF NOT
+     * EXISTS}.
+     */
     boolean isDuplicateColumn(SQLException failure) {
         return false;
     }
@@ -253,7 +265,10 @@ public abstract class Dialect {
     /** Whether a save may have failed only because of one of its rows. */
     public abstract boolean rejectsRow(SQLException failure);
 
-    /** The message for a failure that needs an operator, as a format for the place and the cause. Null for other failures. */
+    /**
+     * The message for a failure that needs an operator, as a format for the place and the cause. Null for other
+     * failures.
+     */
     public abstract @Nullable String remedy(SQLException failure);
 
     /** Says in one line what failed, and how to mend it. */
@@ -287,7 +302,9 @@ public abstract class Dialect {
         }
     }
 
-    /** The type of each column, by its values. The database converts numbers and nulls to the type that the table has. */
+    /**
+     * The type of each column, by its values. The database converts numbers and nulls to the type that the table has.
+     */
     static List<String> types(Upsert table, List<@Nullable Object[]> rows, String text, String number) {
         String[] types = new String[table.names().size()];
         Arrays.fill(types, number);

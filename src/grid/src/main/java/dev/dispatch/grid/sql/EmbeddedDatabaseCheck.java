@@ -8,7 +8,10 @@ import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConfig.TransactionMode;
 import org.sqlite.SQLiteConnection;
 
-/** Detects settings of H2 and SQLite with which turns or saves harm the application. Only the application can change them. */
+/**
+ * Detects settings of H2 and SQLite with which turns or saves harm the application. Only the application can change
+ * them.
+ */
 public final class EmbeddedDatabaseCheck {
     /** A file of this process that H2 reads by a channel, which an interrupt closes. */
     private static final Pattern INTERRUPTIBLE =
@@ -46,7 +49,9 @@ public final class EmbeddedDatabaseCheck {
         }
     }
 
-    /** Whether a connection holds the write lock after a commit: SQLite's driver begins the next transaction at once. */
+    /**
+     * Whether a connection holds the write lock after a commit: SQLite's driver begins the next transaction at once.
+     */
     public static boolean keepsWriteLock(Dialect dialect, Connection connection) throws SQLException {
         return dialect == Dialect.SQLITE
                 && !connection.getAutoCommit()

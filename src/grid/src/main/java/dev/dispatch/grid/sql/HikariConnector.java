@@ -29,8 +29,8 @@ import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Makes connections as a pool of HikariCP does, but outside it. Reads the configuration each time, as credentials can rotate. A second pool
- * would add threads and log lines, and set the login timeout of the whole JVM. Thread-safe.
+ * Makes connections as a pool of HikariCP does, but outside it. Reads the configuration each time, as credentials can
+ * rotate. A second pool would add threads and log lines, and set the login timeout of the whole JVM. Thread-safe.
  */
 final class HikariConnector {
     /** Each connection to such a URL has a database of its own. */
@@ -54,7 +54,9 @@ final class HikariConnector {
         this.pool = pool;
     }
 
-    /** Empty for another pool, and for a decorator or subclass, which may choose the schema or the user of a connection. */
+    /**
+     * Empty for another pool, and for a decorator or subclass, which may choose the schema or the user of a connection.
+     */
     static Optional<HikariConnector> of(DataSource source) {
         return source instanceof HikariDataSource pool // also a scoped proxy, whose target can change
                         && ClassUtils.getMethod(ClassUtils.getUserClass(pool), "getConnection")
@@ -64,7 +66,9 @@ final class HikariConnector {
                 : Optional.empty();
     }
 
-    /** An application gives SQLite a pool of one because its transactions would fail beside those of another connection. */
+    /**
+     * An application gives SQLite a pool of one because its transactions would fail beside those of another connection.
+     */
     boolean allowsAnotherConnection() {
         String url = pool.getJdbcUrl();
         boolean isSingle = pool.getMaximumPoolSize() == 1;
@@ -73,7 +77,10 @@ final class HikariConnector {
                 : !PRIVATE.matcher(url).matches() && !(isSingle && url.startsWith("jdbc:sqlite:"));
     }
 
-    /** Tells when to replace a connection that is made now: after the {@code maxLifetime} of the pool, or when the pool has another user. */
+    /**
+     * Tells when to replace a connection that is made now: after the {@code maxLifetime} of the pool, or when the pool
+     * has another user.
+     */
     BooleanSupplier expiry() {
         long start = System.nanoTime();
         // Not by credentials(): a provider may call a remote service, and return a new token each time

@@ -8,7 +8,10 @@ import java.util.regex.Pattern;
 final class LoginRefusal {
     private static final int MYSQL_TOO_MANY_CONNECTIONS = 1040;
 
-    /** PgBouncer has one state for all its errors, also for a full pool or a server that is down. It does not translate its messages. */
+    /**
+     * PgBouncer has one state for all its errors, also for a full pool or a server that is down. It does not translate
+     * its messages.
+     */
     private static final Pattern REFUSED_BY_POOLER = Pattern.compile(
             "(?i)auth(entication)? failed|no such (user|database)|login rejected|bouncer config error|SSL required|unsupported startup parameter");
 

@@ -20,8 +20,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** MySQL 8.0.19 and later, by its own driver or that of MariaDB. */
 public class MysqlDialect extends Dialect {
     /**
-     * The largest size of a statement, unless a single row is larger. Each value counts at least {@link #VALUE_BYTES}, so a
-     * statement also stays below the limit of 65,535 parameters.
+     * The largest size of a statement, unless a single row is larger. Each value counts at least {@link #VALUE_BYTES},
+     * so a statement also stays below the limit of 65,535 parameters.
      */
     private static final int STATEMENT_BYTES = 1 << 20;
 
@@ -115,8 +115,8 @@ public class MysqlDialect extends Dialect {
     }
 
     /**
-     * MySQL uses no index range for a comparison of tuples. And if the first column were only tested for equality, MariaDB would
-     * begin each page at the first row with that value.
+     * MySQL uses no index range for a comparison of tuples. And if the first column were only tested for equality,
+     * MariaDB would begin each page at the first row with that value.
      */
     @Override
     public String afterKey(String first, String second, String third) {
@@ -212,7 +212,10 @@ public class MysqlDialect extends Dialect {
         return failure.getErrorCode() == 1060;
     }
 
-    /** A wrong value, a constraint or a trigger. Three errors have another SQLState: a wrong character, a signal and a failed check. */
+    /**
+     * A wrong value, a constraint or a trigger. Three errors have another SQLState: a wrong character, a signal and a
+     * failed check.
+     */
     @Override
     public boolean rejectsRow(SQLException failure) {
         return String.valueOf(failure.getSQLState()).matches("2[23].*")

@@ -22,7 +22,10 @@ public final class PostgresqlDialect extends Dialect {
     private static final String SET_IDLE_TIMEOUT = "SET LOCAL idle_in_transaction_session_timeout = ";
     private static final String LOCK_TIMEOUT = "55P03";
 
-    /** For short arrays, the server would plan a statement each time. Versions before 12 lack the setting that prevents this. */
+    /**
+     * For short arrays, the server would plan a statement each time. Versions before 12 lack the setting that prevents
+     * this.
+     */
     private static final String FORCE_GENERIC_PLAN =
             "CASE WHEN current_setting('plan_cache_mode', true) IS NOT NULL THEN set_config('plan_cache_mode', 'force_generic_plan', true) END";
 
@@ -66,7 +69,9 @@ public final class PostgresqlDialect extends Dialect {
                 .withPrelude("SELECT set_config('enable_sort', 'off', true)", row -> {}, queries);
     }
 
-    /** Lets the server keep the plan, because planning takes longer than the query. One array serves any number of keys. */
+    /**
+     * Lets the server keep the plan, because planning takes longer than the query. One array serves any number of keys.
+     */
     @Override
     public void selectByKeys(JdbcTemplate jdbc, String select, String column, String[] keys, RowCallbackHandler onRow) {
         if (!((StoreJdbcTemplate) jdbc).mayKeepPlans()) {
@@ -90,7 +95,10 @@ public final class PostgresqlDialect extends Dialect {
         return "(extract(epoch FROM clock_timestamp()) * 1000)::bigint";
     }
 
-    /** Locks the table. A lock by {@code FOR SHARE} overtakes a waiting update, so overlapping readers would starve that update. */
+    /**
+     * Locks the table. A lock by {@code FOR SHARE} overtakes a waiting update, so overlapping readers would starve that
+     * update.
+     */
     @Override
     public void selectForShare(
             StatementPipeline pipeline, String table, String select, String key, LongConsumer result) {
@@ -142,8 +150,8 @@ public final class PostgresqlDialect extends Dialect {
     }
 
     /**
-     * With any other condition, PostgreSQL may sort all remaining rows for each page. It may also do so if its statistics call the
-     * value of the first column rare, so the subquery hides that value.
+     * With any other condition, PostgreSQL may sort all remaining rows for each page. It may also do so if its
+     * statistics call the value of the first column rare, so the subquery hides that value.
      */
     @Override
     public String afterKey(String first, String second, String third) {
@@ -157,7 +165,10 @@ public final class PostgresqlDialect extends Dialect {
                 .formatted(table.table(), table.key(), condition, rows);
     }
 
-    /** Uses one statement with an array for each column, which is faster than a batch. For one row, plain values are faster still. */
+    /**
+     * Uses one statement with an array for each column, which is faster than a batch. For one row, plain values are
+     * faster still.
+     */
     @Override
     public void upsert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
         List<String> types = types(table, rows, "text", "int8");
@@ -191,7 +202,10 @@ public final class PostgresqlDialect extends Dialect {
                 count -> {});
     }
 
-    /** The server keeps the plans of a pipeline. A plan for an empty table would scan that table, however large it has become. */
+    /**
+     * The server keeps the plans of a pipeline. A plan for an empty table would scan that table, however large it has
+     * become.
+     */
     public static void addWithoutScan(StatementPipeline pipeline, String sql, List<?> parameters, LongConsumer result) {
         pipeline.add("SET LOCAL enable_seqscan = off");
         pipeline.add(sql, parameters, result);
@@ -203,7 +217,10 @@ public final class PostgresqlDialect extends Dialect {
         return "SELECT " + Upsert.join(types, "unnest(?::%s[])", ", ");
     }
 
-    /** An array for each column. The driver sends strings and longs in binary form, but would format an array of objects as text. */
+    /**
+     * An array for each column. The driver sends strings and longs in binary form, but would format an array of objects
+     * as text.
+     */
     public static List<StatementPipeline.ArrayValue> arrays(List<String> types, List<@Nullable Object[]> rows) {
         List<StatementPipeline.ArrayValue> arrays = new ArrayList<>();
         for (int column = 0; column < types.size(); column++) {

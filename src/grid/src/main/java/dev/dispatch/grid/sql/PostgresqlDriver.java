@@ -14,7 +14,10 @@ import org.postgresql.Driver;
 import org.postgresql.PGProperty;
 import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 
-/** Configures the JDBC driver of PostgreSQL. The driver is optional, so this class must be loaded only if the driver is present. */
+/**
+ * Configures the JDBC driver of PostgreSQL. The driver is optional, so this class must be loaded only if the driver is
+ * present.
+ */
 final class PostgresqlDriver {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
@@ -54,7 +57,10 @@ final class PostgresqlDriver {
         };
     }
 
-    /** Sets a parameter if it has a value. Returns the URL without that parameter then, because the driver prefers the URL. */
+    /**
+     * Sets a parameter if it has a value. Returns the URL without that parameter then, because the driver prefers the
+     * URL.
+     */
     private static String override(String url, Properties settings, PGProperty parameter, @Nullable String value) {
         if (value == null) {
             return url;

@@ -8,8 +8,8 @@ import org.postgresql.PGStatement;
 import org.springframework.util.ClassUtils;
 
 /**
- * What the statements of the store need on PostgreSQL. Changes nothing in the session, which may belong to the application. Only
- * {@link #appliesTo} and {@link #onPrimary} work without the driver.
+ * What the statements of the store need on PostgreSQL. Changes nothing in the session, which may belong to the
+ * application. Only {@link #appliesTo} and {@link #onPrimary} work without the driver.
  */
 final class PostgresqlStatements {
     private static final boolean HAS_DRIVER =
@@ -31,12 +31,18 @@ final class PostgresqlStatements {
         return sql.startsWith("SELECT ") ? ON_PRIMARY + sql : sql;
     }
 
-    /** Whether the best plan depends on the size of a table. That of an insert, or of the {@link StatementPipeline} that begins a save, does not. */
+    /**
+     * Whether the best plan depends on the size of a table. That of an insert, or of the {@link StatementPipeline} that
+     * begins a save, does not.
+     */
     static boolean needsFreshPlan(String sql) {
         return !sql.startsWith("INSERT ") && !sql.startsWith("BEGIN ") && !sql.endsWith(KEEP_PLAN);
     }
 
-    /** The server keeps the plan of a named statement. A plan for an empty table scans that table, however large it has become. */
+    /**
+     * The server keeps the plan of a named statement. A plan for an empty table scans that table, however large it has
+     * become.
+     */
     static void planEachTime(Statement statement) throws SQLException {
         if (statement.isWrapperFor(PGStatement.class)) {
             statement.unwrap(PGStatement.class).setPrepareThreshold(0);

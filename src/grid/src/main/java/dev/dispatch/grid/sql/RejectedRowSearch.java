@@ -52,7 +52,8 @@ public final class RejectedRowSearch<R> {
 
     /**
      * Writes rows, and returns all that this search has found rejected so far, with the reasons. Throws the writer's
-     * failure if its cause is no row, or if the database rejects more than {@link Database#MAX_REJECTED} rows and accepts none.
+     * failure if its cause is no row, or if the database rejects more than {@link Database#MAX_REJECTED} rows and
+     * accepts none.
      */
     public Map<R, String> findRejected(List<R> rows) {
         if (!rows.isEmpty()) {

@@ -7,7 +7,8 @@ import java.util.stream.IntStream;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The scripts that create and upgrade tables. Their history has the format of Flyway, with which released versions open the store.
+ * The scripts that create and upgrade tables. Their history has the format of Flyway, with which released versions open
+ * the store.
  *
  * @param folder below {@code dispatch/db}, with a folder for each {@link Dialect}
  * @param history the table that lists the applied scripts
@@ -62,8 +63,8 @@ public record SchemaMigrations(String folder, String history, List<String> scrip
     }
 
     /**
-     * Runs the missing scripts. If {@code isRecorded} is false, the history does not list them, so earlier versions still accept
-     * the store.
+     * Runs the missing scripts. If {@code isRecorded} is false, the history does not list them, so earlier versions
+     * still accept the store.
      */
     public void upgrade(Database database, ToIntFunction<JdbcTemplate> present, boolean isRecorded) {
         database.requireExactNames();

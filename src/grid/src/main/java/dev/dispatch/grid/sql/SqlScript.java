@@ -23,8 +23,8 @@ record SqlScript(String fileName, String text) {
     }
 
     /**
-     * Runs all statements. Skips those whose failure {@link Dialect#isDuplicateColumn} recognizes, because another instance or an
-     * interrupted start may have run them.
+     * Runs all statements. Skips those whose failure {@link Dialect#isDuplicateColumn} recognizes, because another
+     * instance or an interrupted start may have run them.
      */
     void run(Dialect dialect, JdbcTemplate jdbc) {
         for (String statement : statements()) {

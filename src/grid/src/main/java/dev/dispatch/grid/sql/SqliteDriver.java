@@ -13,7 +13,10 @@ import org.sqlite.SQLiteConfig.SynchronousMode;
 import org.sqlite.SQLiteDataSource;
 import org.sqlite.SQLiteJDBCLoader;
 
-/** Configures the JDBC driver of SQLite. The driver is optional, so this class must be loaded only if the driver is present. */
+/**
+ * Configures the JDBC driver of SQLite. The driver is optional, so this class must be loaded only if the driver is
+ * present.
+ */
 final class SqliteDriver {
     /** The setting of the driver for the folder in which it unpacks the native library. */
     private static final String LIBRARY_FOLDER = "org.sqlite.tmpdir";

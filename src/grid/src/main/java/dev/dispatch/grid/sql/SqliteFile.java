@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The SQLite file that this instance has open. When somebody deletes, moves or replaces the file, connections would go on with the old one,
- * and all that they save would be gone after the last instance has stopped. Not thread-safe.
+ * The SQLite file that this instance has open. When somebody deletes, moves or replaces the file, connections would go
+ * on with the old one, and all that they save would be gone after the last instance has stopped. Not thread-safe.
  */
 final class SqliteFile {
     private static final Logger log = LoggerFactory.getLogger(SqliteFile.class);
@@ -33,7 +33,9 @@ final class SqliteFile {
         this.disconnect = disconnect;
     }
 
-    /** Creates only the last folder of the path, so most mistyped paths are refused instead of creating an empty store. */
+    /**
+     * Creates only the last folder of the path, so most mistyped paths are refused instead of creating an empty store.
+     */
     static void createFolder(Path file) {
         File folder = file.toAbsolutePath().resolveSibling("").toFile();
         // Another instance may create it at the same time

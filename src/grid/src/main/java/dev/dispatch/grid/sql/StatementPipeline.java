@@ -36,7 +36,10 @@ public final class StatementPipeline {
         add(sql, List.of(), count -> {});
     }
 
-    /** By the next {@link #flush}, {@code result} gets the number of changed rows. Of a query, it gets the first column of each row. */
+    /**
+     * By the next {@link #flush}, {@code result} gets the number of changed rows. Of a query, it gets the first column
+     * of each row.
+     */
     public void add(String sql, List<?> parameters, LongConsumer result) {
         add(new Queued(sql, parameters, result, row -> result.accept(row.getLong(1))));
     }

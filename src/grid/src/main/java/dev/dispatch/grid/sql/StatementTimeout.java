@@ -13,10 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cancels a statement shortly before the network timeout closes its connection. A server does not notice a closed connection while the
- * statement waits for a lock or a synchronous standby, so each retry would leave one more session behind.
+ * Cancels a statement shortly before the network timeout closes its connection. A server does not notice a closed
+ * connection while the statement waits for a lock or a synchronous standby, so each retry would leave one more session
+ * behind.
  *
- * <p>The query timeout of JDBC does not serve: its caller waits for the cancel request, which hangs if the server is unreachable.
+ * <p>The query timeout of JDBC does not serve: its caller waits for the cancel request, which hangs if the server is
+ * unreachable.
  */
 final class StatementTimeout {
     /** Time for the request to arrive. A pooler drops it once the connection is closed. */
@@ -27,7 +29,10 @@ final class StatementTimeout {
     /** One periodic check serves all statements. A timer for each would wake a thread for each. */
     private static final Alarm NEXT_CHECK = new Alarm(StatementTimeout::cancelLate);
 
-    /** The statements that are running. A statement has timed out if the periodic check removes it before its own thread does. */
+    /**
+     * The statements that are running. A statement has timed out if the periodic check removes it before its own thread
+     * does.
+     */
     private static final Map<StatementTimeout, Running> RUNNING = new ConcurrentHashMap<>();
 
     private record Running(Statement statement, long deadlineNanos) {}
@@ -51,7 +56,10 @@ final class StatementTimeout {
         this.millis = network - Math.min(LEAD_MILLIS, network / 2);
     }
 
-    /** After the timeout, this throws whatever the server answers: PostgreSQL reports success for a commit that no standby has. */
+    /**
+     * After the timeout, this throws whatever the server answers: PostgreSQL reports success for a commit that no
+     * standby has.
+     */
     @Nullable
     Object watch(Statement statement, Execution execution) throws Throwable {
         if (millis == 0) {

@@ -20,7 +20,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** Runs statements on one connection. Each is rewritten, has a {@link StatementTimeout}, and follows {@link PostgresqlStatements}. Not thread-safe. */
+/**
+ * Runs statements on one connection. Each is rewritten, has a {@link StatementTimeout}, and follows
+ * {@link PostgresqlStatements}. Not thread-safe.
+ */
 public final class StoreJdbcTemplate extends JdbcTemplate {
     /** A batch has one timeout, but a driver may need a round trip for each row. */
     private static final int BATCH_ROWS = 200;
@@ -52,8 +55,9 @@ public final class StoreJdbcTemplate extends JdbcTemplate {
     }
 
     /**
-     * Runs statements on PostgreSQL, and sends another query ahead of each one that does not write. Both share a round trip and a
-     * transaction, so they also share a session behind a pooler. {@code onRow} sees its rows first, and may throw.
+     * Runs statements on PostgreSQL, and sends another query ahead of each one that does not write. Both share a round
+     * trip and a transaction, so they also share a session behind a pooler. {@code onRow} sees its rows first, and may
+     * throw.
      */
     <T> T withPrelude(String select, RowCallbackHandler onRow, Function<JdbcTemplate, T> statements) {
         preludes.addLast(new Prelude(PostgresqlStatements.onPrimary(select), onRow));

@@ -7,8 +7,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Finds the schema of a store's tables, and adds it to their names in statements. So all statements mean the same tables, whatever the search
- * path of a connection is or becomes. A setting of the session would not survive a pooler, and would disturb the application. Thread-safe.
+ * Finds the schema of a store's tables, and adds it to their names in statements. So all statements mean the same
+ * tables, whatever the search path of a connection is or becomes. A setting of the session would not survive a pooler,
+ * and would disturb the application. Thread-safe.
  */
 public final class TableNames {
     // Each with the place of the store, the first schema of the path, and a later one

@@ -25,7 +25,8 @@ public final class Upsert {
      * Replaces a row on a condition, which only PostgreSQL and SQLite support.
      *
      * @param columns separated by a comma and a space
-     * @param keys how many of the first columns are the primary key; 0 for a table that only gets {@link Dialect#insert}
+     * @param keys how many of the first columns are the primary key; 0 for a table that only gets
+     *     {@link Dialect#insert}
      * @param condition when the new row {@code excluded} replaces the stored row {@code old}
      */
     public Upsert(String table, String columns, int keys, @Nullable String condition) {

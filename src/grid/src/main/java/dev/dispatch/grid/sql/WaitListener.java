@@ -1,6 +1,8 @@
 package dev.dispatch.grid.sql;
 
-/** Learns when a thread waits for the database: for a connection, a statement or a commit. The waiting thread calls it. */
+/**
+ * Learns when a thread waits for the database: for a connection, a statement or a commit. The waiting thread calls it.
+ */
 public interface WaitListener {
     WaitListener NONE = new WaitListener() {};
 

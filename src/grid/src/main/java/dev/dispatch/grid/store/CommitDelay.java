@@ -5,8 +5,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
- * Lets concurrent calls share a commit, like {@code commit_delay} of PostgreSQL. A caller that has just got its acknowledgment often calls again, and
- * would miss a commit that began at once. Few callers never wait. Only the thread of the loop calls it, except for {@link #isWaiting}.
+ * Lets concurrent calls share a commit, like {@code commit_delay} of PostgreSQL. A caller that has just got its
+ * acknowledgment often calls again, and would miss a commit that began at once. Few callers never wait. Only the thread
+ * of the loop calls it, except for {@link #isWaiting}.
  */
 public final class CommitDelay {
     /** A commit with fewer calls is followed by no delay. */
@@ -23,7 +24,10 @@ public final class CommitDelay {
         this.until = nanoTime.getAsLong();
     }
 
-    /** Notes a save that began at this {@code nanoTime}. The delay is half as long as the save has taken, because a longer one leaves the processors idle. */
+    /**
+     * Notes a save that began at this {@code nanoTime}. The delay is half as long as the save has taken, because a
+     * longer one leaves the processors idle.
+     */
     public void afterSave(long start, int calls) {
         long now = nanoTime.getAsLong();
         until = calls < MIN_CALLS ? now : now + Math.min(MAX_NANOS, (now - start) / 2);

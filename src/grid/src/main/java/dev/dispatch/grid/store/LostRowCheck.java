@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notices that the store has lost rows, by reading one row that it must have: the canary. Not thread-safe, except for {@link #loaded}. */
+/**
+ * Notices that the store has lost rows, by reading one row that it must have: the canary. Not thread-safe, except for
+ * {@link #loaded}.
+ */
 public final class LostRowCheck {
 
     private static final RosterQuery.SelectWorkers FIRST_WORKER =
@@ -34,7 +37,10 @@ public final class LostRowCheck {
     /** A row of the last save, or another one that the store had. */
     private @Nullable Row latest;
 
-    /** What {@link #latest} was at the previous check. A newer row would prove nothing, because it may have been saved after the loss. */
+    /**
+     * What {@link #latest} was at the previous check. A newer row would prove nothing, because it may have been saved
+     * after the loss.
+     */
     private @Nullable Row canary;
 
     /** Where to look for a canary next, while this instance has saved nothing. */
@@ -62,7 +68,10 @@ public final class LostRowCheck {
         canary = null;
     }
 
-    /** Whether the store lacks a row that it had: somebody deleted it or restored a backup, or a replica that was behind has taken over. */
+    /**
+     * Whether the store lacks a row that it had: somebody deleted it or restored a backup, or a replica that was behind
+     * has taken over.
+     */
     boolean hasLostRows(Set<RosterId> loaded) {
         boolean isLost = false;
         if (canary != null && loaded.contains(canary.roster())) {

@@ -52,7 +52,10 @@ public final class ServedRosters {
         return of(id.kind()).submit(id.key(), command);
     }
 
-    /** Groups rosters in the given order, each with its number of rows. A group has at most {@code size} rows, or is a single roster. */
+    /**
+     * Groups rosters in the given order, each with its number of rows. A group has at most {@code size} rows, or is a
+     * single roster.
+     */
     public static List<List<RosterId>> batches(Map<RosterId, Long> changed, int size) {
         List<List<RosterId>> batches = new ArrayList<>();
         long rows = 0;

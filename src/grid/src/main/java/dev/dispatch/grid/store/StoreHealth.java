@@ -7,8 +7,8 @@ import org.springframework.boot.health.contributor.Status;
 /** Describes a store in the terms of Spring Boot's health, which an application may lack. */
 public final class StoreHealth {
     /**
-     * A status of its own, because DOWN or OUT_OF_SERVICE would become the health of the whole process, and a restart could lose
-     * workers.
+     * A status of its own, because DOWN or OUT_OF_SERVICE would become the health of the whole process, and a restart
+     * could lose workers.
      */
     public static final Status AT_RISK = new Status("AT_RISK");
 

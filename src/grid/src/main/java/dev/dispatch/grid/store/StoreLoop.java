@@ -16,8 +16,8 @@ import org.slf4j.event.Level;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Loads this instance's rosters from a table, and saves their changes, on a thread of its own. A failure of the store delays no turn; the
- * loop tries again after a backoff. If the store loses rows, the loop saves all workers again.
+ * Loads this instance's rosters from a table, and saves their changes, on a thread of its own. A failure of the store
+ * delays no turn; the loop tries again after a backoff. If the store loses rows, the loop saves all workers again.
  */
 public abstract class StoreLoop<S extends StoreStatus> {
     /** What {@link #step} returns after the last save. */
@@ -85,7 +85,10 @@ public abstract class StoreLoop<S extends StoreStatus> {
         loop.wake();
     }
 
-    /** Lets a simulator take the place of the thread. The simulator calls {@link #step} soon after each call of {@code stepSoon}. */
+    /**
+     * Lets a simulator take the place of the thread. The simulator calls {@link #step} soon after each call of
+     * {@code stepSoon}.
+     */
     public void simulate(Runnable stepSoon) {
         loop.simulate(stepSoon);
     }
@@ -103,7 +106,8 @@ public abstract class StoreLoop<S extends StoreStatus> {
     }
 
     /**
-     * Saves the remaining changes, and ends the thread. Gives up 15 s after the call, or after the last {@link #extendStopTimeout}.
+     * Saves the remaining changes, and ends the thread. Gives up 15 s after the call, or after the last
+     * {@link #extendStopTimeout}.
      *
      * @param othersStay whether another instance is known to keep what is not saved in time
      */
@@ -188,7 +192,10 @@ public abstract class StoreLoop<S extends StoreStatus> {
     /** The work of one {@link #step}, with the same parameter and result. */
     protected abstract long loadAndSave(boolean isLast);
 
-    /** Returns the pause after a failure of the store, in milliseconds; {@code last} is 0 if the step before has succeeded. */
+    /**
+     * Returns the pause after a failure of the store, in milliseconds; {@code last} is 0 if the step before has
+     * succeeded.
+     */
     protected abstract long nextBackoff(long last);
 
     /** Whether a shutdown would lose nothing if it gave up on a last save that fails. */

@@ -19,7 +19,10 @@ public class StoreStatus {
 
     private static final Logger log = LoggerFactory.getLogger(StoreStatus.class);
 
-    /** The position of a roster's last change at some time. Until the store reaches that position, a change is at least this old. */
+    /**
+     * The position of a roster's last change at some time. Until the store reaches that position, a change is at least
+     * this old.
+     */
     private record Sample(long end, long at) {}
 
     /** The changes of a roster after the position {@code saved}. */
@@ -56,7 +59,8 @@ public class StoreStatus {
     }
 
     /**
-     * Whether workers would survive a stop of all instances: false if the store rejects some, or has failed or been behind for more than 30 s.
+     * Whether workers would survive a stop of all instances: false if the store rejects some, or has failed or been
+     * behind for more than 30 s.
      */
     public boolean isSafe() {
         return isSafe(System.nanoTime());
@@ -111,7 +115,10 @@ public class StoreStatus {
         unsavedSince = next.values().stream().mapToLong(Sample::at).min().orElse(Long.MIN_VALUE);
     }
 
-    /** The heartbeat of the loop. A loop that hangs reports no failure, so the store counts as behind when these calls stop. */
+    /**
+     * The heartbeat of the loop. A loop that hangs reports no failure, so the store counts as behind when these calls
+     * stop.
+     */
     void recordProgress(long now) {
         progressAt = now;
     }

@@ -7,9 +7,15 @@ import dev.dispatch.grid.sql.StoreException;
 import java.util.Optional;
 import java.util.Set;
 
-/** The table that a {@link StoreLoop} loads and saves. Only that loop calls it. Every method can throw a {@link StoreException}. */
+/**
+ * The table that a {@link StoreLoop} loads and saves. Only that loop calls it. Every method can throw a
+ * {@link StoreException}.
+ */
 public interface StoreTable {
-    /** How long after its end a worker is still loaded, as a tombstone. No late command, save or merge needs an older tombstone. */
+    /**
+     * How long after its end a worker is still loaded, as a tombstone. No late command, save or merge needs an older
+     * tombstone.
+     */
     long ENDS_MILLIS = 3_600_000;
 
     /** A worker with its place in a table. */
@@ -36,7 +42,10 @@ public interface StoreTable {
     /** How many rows to save at once. */
     int batchSize();
 
-    /** Whether {@code next} is at least as recent as {@code old}, so that a save may overwrite {@code old}. Both have the same name. */
+    /**
+     * Whether {@code next} is at least as recent as {@code old}, so that a save may overwrite {@code old}. Both have
+     * the same name.
+     */
     boolean replaces(WorkerSnapshot old, WorkerSnapshot next);
 
     /** The latest worker of a name, alive or not. */

@@ -9,7 +9,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a table usable: opens it again after a failure, runs its periodic work, and checks that it has not lost rows. Not thread-safe. */
+/**
+ * Keeps a table usable: opens it again after a failure, runs its periodic work, and checks that it has not lost rows.
+ * Not thread-safe.
+ */
 public final class TableMaintenance {
 
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);

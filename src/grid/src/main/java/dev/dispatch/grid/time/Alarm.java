@@ -4,7 +4,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Runs a task some time after it is set, however often it is set meanwhile. It uses the timer of the JVM, which outlives a member. Thread-safe. */
+/**
+ * Runs a task some time after it is set, however often it is set meanwhile. It uses the timer of the JVM, which
+ * outlives a member. Thread-safe.
+ */
 public final class Alarm {
     private final Runnable task;
     private final AtomicBoolean isSet = new AtomicBoolean();

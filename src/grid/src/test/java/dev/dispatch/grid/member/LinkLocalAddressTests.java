@@ -10,7 +10,10 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The routes are fake. On EKS with IPv6, a pod reaches IPv4 hosts from a link-local address, which other nodes cannot reach. */
+/**
+ * The routes are fake. On EKS with IPv6, a pod reaches IPv4 hosts from a link-local address, which other nodes cannot
+ * reach.
+ */
 class LinkLocalAddressTests {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

@@ -140,7 +140,9 @@ class MemberAddressesTests {
         assertThat(searches).endsWith(Duration.ofSeconds(seconds));
     }
 
-    /** Resolves the name "metropolis" through a cache, in virtual time. An empty answer means that the name is unknown. */
+    /**
+     * Resolves the name "metropolis" through a cache, in virtual time. An empty answer means that the name is unknown.
+     */
     private static final class CachedName extends MemberAddresses {
         private final Supplier<String> answer;
         private int seconds;

@@ -19,7 +19,10 @@ import org.springframework.util.function.ThrowingSupplier;
 class MemberInterfaceTests {
     private static final String MULTICAST = "224.2.2.3";
 
-    /** Each own address of IPv4 except loopback, and an address of another machine in the same network; none on a machine without network. */
+    /**
+     * Each own address of IPv4 except loopback, and an address of another machine in the same network; none on a
+     * machine without network.
+     */
     static Stream<Arguments> networks() throws SocketException {
         return NetworkInterface.networkInterfaces()
                 .filter(MemberInterfaceTests::isUp)

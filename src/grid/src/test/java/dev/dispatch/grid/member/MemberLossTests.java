@@ -129,7 +129,10 @@ class MemberLossTests {
                 .sum();
     }
 
-    /** The oldest member sends no heartbeats, so the third suspects it. Then the oldest removes the second, which does not suspect it. */
+    /**
+     * The oldest member sends no heartbeats, so the third suspects it. Then the oldest removes the second, which does
+     * not suspect it.
+     */
     @Test
     void memberDoesNotWaitForItsLostMasterForEver() {
         HazelcastInstance oldest = start(MINUTE, HOUR);

@@ -16,8 +16,9 @@ import org.springframework.web.servlet.mvc.method.RequestMappingInfo;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMapping;
 
 /**
- * Matches the routes that an application has at or below the path of the console. Spring MVC asks router functions first, so the
- * console would hide these routes. A catch-all such as {@code /**} does not count: it would hide the whole console.
+ * Matches the routes that an application has at or below the path of the console. Spring MVC asks router functions
+ * first, so the console would hide these routes. A catch-all such as {@code /**} does not count: it would hide the
+ * whole console.
  */
 final class ApplicationRoutes implements RequestPredicate, SmartInitializingSingleton {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);

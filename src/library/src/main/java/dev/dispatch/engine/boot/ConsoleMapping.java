@@ -16,8 +16,8 @@ import org.springframework.web.servlet.function.support.RouterFunctionMapping;
 
 /**
  * Exempts the console from the API versioning of the application. This mapping takes only the requests that Spring's
- * own mapping would refuse for their version, so the router functions of the application keep all other requests.
- * If such a function shares a path with the console, the console answers the requests without a valid version.
+ * own mapping would refuse for their version, so the router functions of the application keep all other requests. If
+ * such a function shares a path with the console, the console answers the requests without a valid version.
  *
  * <p>This class does not extend {@link RouterFunctionMapping}, because applications may inject that bean by its type.
  */

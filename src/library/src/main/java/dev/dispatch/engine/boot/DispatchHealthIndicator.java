@@ -18,8 +18,9 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.ApplicationListener;
 
 /**
- * The health of the cluster, the store and each kind, from what this instance already knows. It is DOWN only if a restart helps. Other
- * trouble is {@link StoreHealth#AT_RISK}, which Spring Boot leaves out of the health of the application.
+ * The health of the cluster, the store and each kind, from what this instance already knows. It is DOWN only if a
+ * restart helps. Other trouble is {@link StoreHealth#AT_RISK}, which Spring Boot leaves out of the health of the
+ * application.
  */
 final class DispatchHealthIndicator
         implements HealthIndicator, ApplicationListener<AvailabilityChangeEvent<LivenessState>> {

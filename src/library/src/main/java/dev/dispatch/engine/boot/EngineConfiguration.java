@@ -20,7 +20,10 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
 
-/** The beans of the engine inside an application. Not annotated as a configuration, so that only {@link WorkerEngine} uses it. */
+/**
+ * The beans of the engine inside an application. Not annotated as a configuration, so that only {@link WorkerEngine}
+ * uses it.
+ */
 @EnableConfigurationProperties(DispatchProperties.class)
 @ComponentScan({"dev.dispatch.grid.cluster", "dev.dispatch.grid.member"})
 class EngineConfiguration {

@@ -46,8 +46,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The Spring context of the engine. It has the settings of the application and the beans of {@link EngineConfiguration}. It starts in two steps:
- * {@link #startMember} creates the beans, and {@link #start} joins the cluster.
+ * The Spring context of the engine. It has the settings of the application and the beans of
+ * {@link EngineConfiguration}. It starts in two steps: {@link #startMember} creates the beans, and {@link #start} joins
+ * the cluster.
  */
 final class EngineContext extends AnnotationConfigApplicationContext {
 

@@ -19,7 +19,10 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A kind whose Worker bean only other instances have. This instance loads and saves its share of the rosters, but takes no turns. */
+/**
+ * A kind whose Worker bean only other instances have. This instance loads and saves its share of the rosters, but takes
+ * no turns.
+ */
 final class ForeignKind extends KindClient<Object> {
     private static final int TIMEOUT_SECONDS = 2;
 
@@ -68,8 +71,8 @@ final class ForeignKind extends KindClient<Object> {
     }
 
     /**
-     * Requests a save of the latest turns, and returns whether all changes are saved. It asks all rosters, because
-     * some may still migrate here.
+     * Requests a save of the latest turns, and returns whether all changes are saved. It asks all rosters, because some
+     * may still migrate here.
      */
     boolean flush() {
         if (!share.areStored()) {

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Serves the kinds that only other instances have, as during a rolling deploy. Each instance owns a share of the rosters of every kind. So
- * calls for these workers succeed only if this instance loads and saves them. Thread-safe.
+ * Serves the kinds that only other instances have, as during a rolling deploy. Each instance owns a share of the
+ * rosters of every kind. So calls for these workers succeed only if this instance loads and saves them. Thread-safe.
  */
 final class ForeignKinds {
     private static final long RETRY_MILLIS = 250;

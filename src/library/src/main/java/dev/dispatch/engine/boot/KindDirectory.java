@@ -13,7 +13,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Learns the kinds that only other instances have, from the attributes of their members. Not thread-safe, except for {@link #hasForeignKinds}. */
+/**
+ * Learns the kinds that only other instances have, from the attributes of their members. Not thread-safe, except for
+ * {@link #hasForeignKinds}.
+ */
 final class KindDirectory {
     /** The settings of a kind that also matter at an instance which takes none of its turns. */
     record Description(String name, long timeoutMillis, long keepEndedMillis, int maxMessages, boolean isRecurring) {
@@ -46,7 +49,10 @@ final class KindDirectory {
     private final Predicate<UUID> isListed;
     private final Set<Member> admitted = new HashSet<>();
 
-    /** {@code isListed} says whether a process is on the member list. Until then, another cluster on the same database may still run its kinds. */
+    /**
+     * {@code isListed} says whether a process is on the member list. Until then, another cluster on the same database
+     * may still run its kinds.
+     */
     KindDirectory(Cluster cluster, Predicate<UUID> isListed) {
         this.cluster = cluster;
         this.isListed = isListed;
@@ -59,7 +65,10 @@ final class KindDirectory {
                 .isPresent();
     }
 
-    /** Admits the members that are listed, and forgets those that have left. Returns false if a member with a foreign kind is not admitted yet. */
+    /**
+     * Admits the members that are listed, and forgets those that have left. Returns false if a member with a foreign
+     * kind is not admitted yet.
+     */
     boolean refresh() {
         Set<Member> members = cluster.getMembers();
         admitted.retainAll(members);

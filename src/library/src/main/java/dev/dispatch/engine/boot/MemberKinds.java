@@ -19,7 +19,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes the kinds and jobs of an instance as attributes of its Hazelcast member, and reads those of other members. */
+/**
+ * Publishes the kinds and jobs of an instance as attributes of its Hazelcast member, and reads those of other members.
+ */
 record MemberKinds(Cluster cluster) {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);

@@ -7,7 +7,10 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs when this instance may not act because too few instances are active. The member list logs its own reasons. Not thread-safe. */
+/**
+ * Logs when this instance may not act because too few instances are active. The member list logs its own reasons. Not
+ * thread-safe.
+ */
 final class MinimumInstancesLog implements Runnable {
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -20,7 +23,9 @@ final class MinimumInstancesLog implements Runnable {
         this.instances = instances;
     }
 
-    /** Must follow the join. Before it, this instance holds no data but is not marked as joining, so it looks drained. */
+    /**
+     * Must follow the join. Before it, this instance holds no data but is not marked as joining, so it looks drained.
+     */
     @Override
     public void run() {
         Instance.State state = instances.self().state();

@@ -15,16 +15,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drains an instance that has lost the store while others still have it, and resumes the instance when the store answers again. Otherwise
- * its workers would not be saved, and their rows would wait in the outbox. Not thread-safe.
+ * Drains an instance that has lost the store while others still have it, and resumes the instance when the store
+ * answers again. Otherwise its workers would not be saved, and their rows would wait in the outbox. Not thread-safe.
  */
 final class OutageDrain implements Runnable {
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** The others must have had the store for this long. After an outage for all, one instance is always the last to reconnect. */
+    /**
+     * The others must have had the store for this long. After an outage for all, one instance is always the last to
+     * reconnect.
+     */
     private static final Duration ALONE = Duration.ofSeconds(15);
 
-    /** A drained instance saves nothing, so it cannot tell whether writes work again. A second drain within this time lasts this long. */
+    /**
+     * A drained instance saves nothing, so it cannot tell whether writes work again. A second drain within this time
+     * lasts this long.
+     */
     private static final Duration RELAPSE = Duration.ofMinutes(5);
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);

@@ -56,8 +56,8 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * Starts and stops what each kind needs at this instance: its rosters, its {@link TurnLoopLifecycle}, its {@link KindClient} and its share of the store.
- * {@link ForeignKinds} adds kinds while the instance runs. Thread-safe.
+ * Starts and stops what each kind needs at this instance: its rosters, its {@link TurnLoopLifecycle}, its
+ * {@link KindClient} and its share of the store. {@link ForeignKinds} adds kinds while the instance runs. Thread-safe.
  */
 final class RunningKinds {
 
@@ -324,7 +324,9 @@ final class RunningKinds {
         }
     }
 
-    /** Refuses calls, stops the loops, and saves for the last time. Turns must have ended, because they may make calls. */
+    /**
+     * Refuses calls, stops the loops, and saves for the last time. Turns must have ended, because they may make calls.
+     */
     void stop() {
         foreign.ifPresent(ForeignKinds::stop);
         all.forEach(kind -> kind.client().refuse("This instance is stopping, and accepts no more calls"));

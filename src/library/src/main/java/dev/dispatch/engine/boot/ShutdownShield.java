@@ -7,10 +7,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Runs the start and the stop of the engine on a thread that Spring's shutdown hook does not interrupt. The caller waits, and gets any exception.
+ * Runs the start and the stop of the engine on a thread that Spring's shutdown hook does not interrupt. The caller
+ * waits, and gets any exception.
  *
- * <p>The hook interrupts the starting thread each time that thread waits without a timeout, so clearing the flag is not enough. Hazelcast would
- * fail with a stack trace, and abandon its graceful shutdown. A start needs no interrupt, because it polls {@link ProcessShutdown}.
+ * <p>The hook interrupts the starting thread each time that thread waits without a timeout, so clearing the flag is not
+ * enough. Hazelcast would fail with a stack trace, and abandon its graceful shutdown. A start needs no interrupt,
+ * because it polls {@link ProcessShutdown}.
  */
 final class ShutdownShield {
     private ShutdownShield() {}

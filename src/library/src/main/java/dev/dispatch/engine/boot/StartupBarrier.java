@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Holds back the start of the application until this instance may act, has joined, and finds its stored workers. Thread-safe. */
+/**
+ * Holds back the start of the application until this instance may act, has joined, and finds its stored workers.
+ * Thread-safe.
+ */
 final class StartupBarrier {
 
     /** Long enough to take over from instances that have crashed on other hosts. */

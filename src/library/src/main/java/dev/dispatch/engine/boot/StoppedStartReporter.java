@@ -10,8 +10,8 @@ import org.springframework.boot.SpringBootExceptionReporter;
 import org.springframework.core.annotation.Order;
 
 /**
- * Logs one line instead of an error if a stop of the process has ended the start of the engine, or a call of the starting application.
- * Spring Boot still reports the application's own failures.
+ * Logs one line instead of an error if a stop of the process has ended the start of the engine, or a call of the
+ * starting application. Spring Boot still reports the application's own failures.
  */
 @Order(0) // before the failure analyzers of Spring Boot
 class StoppedStartReporter implements SpringBootExceptionReporter {

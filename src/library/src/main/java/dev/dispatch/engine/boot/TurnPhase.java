@@ -3,8 +3,9 @@ package dev.dispatch.engine.boot;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Ends the turns right after the web server, while the executors that turns may use still work. The rest of the {@link WorkerEngine} stops later,
- * because tasks of those executors may make calls. The turns also end while Spring pauses the cached context of a test.
+ * Ends the turns right after the web server, while the executors that turns may use still work. The rest of the
+ * {@link WorkerEngine} stops later, because tasks of those executors may make calls. The turns also end while Spring
+ * pauses the cached context of a test.
  */
 record TurnPhase(WorkerEngine engine) implements SmartLifecycle {
     @Override

@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.env.Environment;
 
 /**
- * Ends the turns of a stopping instance gracefully. The instance takes turns until its rosters have moved, so a worker waits only for the
- * migration of its own roster. Running turns then get some time to finish, and the rest are interrupted. Other instances repeat
- * interrupted turns at once.
+ * Ends the turns of a stopping instance gracefully. The instance takes turns until its rosters have moved, so a worker
+ * waits only for the migration of its own roster. Running turns then get some time to finish, and the rest are
+ * interrupted. Other instances repeat interrupted turns at once.
  */
 record TurnShutdown(Collection<? extends TurnLoop<?>> kinds, Handover handover, Gate gate, LifecycleService member) {
 
@@ -46,7 +46,10 @@ record TurnShutdown(Collection<? extends TurnLoop<?>> kinds, Handover handover, 
         kinds.forEach(TurnLoop::answerCallsOnly);
     }
 
-    /** Ends the messages that have begun since {@link #endTurns}. Spring has waited for their callers, so they get little time. */
+    /**
+     * Ends the messages that have begun since {@link #endTurns}. Spring has waited for their callers, so they get
+     * little time.
+     */
     void endCalls() {
         kinds.forEach(TurnLoop::endTurns);
         if (!await(this::haveTurnsEnded, INTERRUPT_TIMEOUT, gate::isOpen)) {

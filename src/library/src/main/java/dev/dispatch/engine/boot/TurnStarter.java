@@ -11,7 +11,9 @@ import org.slf4j.LoggerFactory;
 /** Starts the turns once: when the application is ready, or when it has taken too long to get ready. Thread-safe. */
 final class TurnStarter {
 
-    /** How long turns wait for the application. An {@code ApplicationRunner} may never return, or may wait for a turn. */
+    /**
+     * How long turns wait for the application. An {@code ApplicationRunner} may never return, or may wait for a turn.
+     */
     private static final Duration READINESS_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);

@@ -46,7 +46,10 @@ import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Runs the {@link Worker} beans and {@link Recurring} methods of an application, and adds {@link Workers} for each kind. */
+/**
+ * Runs the {@link Worker} beans and {@link Recurring} methods of an application, and adds {@link Workers} for each
+ * kind.
+ */
 @AutoConfiguration
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE) // other auto-configurations may add workers or jobs
 @Conditional(WorkersAutoConfiguration.HasWorkers.class)

@@ -42,7 +42,10 @@ import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.RouterFunctions;
 import org.springframework.web.servlet.function.support.RouterFunctionMapping;
 
-/** Adds the console and the API of workers to an application with Spring MVC, unless {@code dispatch.web.enabled} is false. */
+/**
+ * Adds the console and the API of workers to an application with Spring MVC, unless {@code dispatch.web.enabled} is
+ * false.
+ */
 @AutoConfiguration(after = WorkersAutoConfiguration.class)
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE) // or "after" would pull that configuration forward
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)

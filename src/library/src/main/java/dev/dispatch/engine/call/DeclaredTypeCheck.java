@@ -15,8 +15,8 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.util.ClassUtils;
 
 /**
- * Refuses a bean whose declaration Dispatch would otherwise ignore. Dispatch finds kinds and jobs before any bean exists, so it sees only
- * the declared types. A {@code @Bean} method that returns an interface can hide the rest.
+ * Refuses a bean whose declaration Dispatch would otherwise ignore. Dispatch finds kinds and jobs before any bean
+ * exists, so it sees only the declared types. A {@code @Bean} method that returns an interface can hide the rest.
  */
 public final class DeclaredTypeCheck implements BeanPostProcessor {
     public static final String BEAN = "dispatchDeclaredTypeCheck";

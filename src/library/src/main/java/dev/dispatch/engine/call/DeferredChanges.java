@@ -10,7 +10,10 @@ import dev.dispatch.worker.OnCommit;
 import dev.dispatch.worker.WorkerMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the changes of {@link OnCommit} at the call, and encodes each as a row. A subclass ties the rows to a commit. Thread-safe. */
+/**
+ * Checks the changes of {@link OnCommit} at the call, and encodes each as a row. A subclass ties the rows to a commit.
+ * Thread-safe.
+ */
 abstract class DeferredChanges<S> implements OnCommit<S> {
 
     final KindWorkers<S> workers;

@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the follow-ups of a roster without a store to their targets, and then removes them from that roster. Each target gets its follow-ups in order, and
- * deduplicates them by their receipts. So a new owner can repeat a delivery, even while the former owner still runs it. Thread-safe.
+ * Applies the follow-ups of a roster without a store to their targets, and then removes them from that roster. Each
+ * target gets its follow-ups in order, and deduplicates them by their receipts. So a new owner can repeat a delivery,
+ * even while the former owner still runs it. Thread-safe.
  *
  * <p>With a store, a round instead checks the keys of the messages that ended workers have left.
  *

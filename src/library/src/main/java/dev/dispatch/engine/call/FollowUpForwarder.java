@@ -12,7 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.ErrorHandler;
 
-/** Runs the rounds of {@link FollowUpDelivery} in the background, one at a time for each roster, until that roster has no follow-ups left. Thread-safe. */
+/**
+ * Runs the rounds of {@link FollowUpDelivery} in the background, one at a time for each roster, until that roster has
+ * no follow-ups left. Thread-safe.
+ */
 public final class FollowUpForwarder {
 
     /** Shorter than the time for which a worker waits for the retry of a refused put. */

@@ -12,8 +12,8 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.core.env.Environment;
 
 /**
- * Warns about a {@link GiveUpHandler} that can never run. It waits until the beans exist, because a {@code @Bean} method
- * that returns a {@code Worker} hides the handler.
+ * Warns about a {@link GiveUpHandler} that can never run. It waits until the beans exist, because a {@code @Bean}
+ * method that returns a {@code Worker} hides the handler.
  */
 record GiveUpCheck(BeanFactory beans, List<WorkerBean> workers) implements SmartInitializingSingleton {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);

@@ -43,8 +43,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the callers at this instance to the workers of one kind, wherever those live. The callers are the application, the console and the
- * relay of the outbox. The client exists before the engine starts, so that beans can inject its {@link #workers}. Thread-safe.
+ * Connects the callers at this instance to the workers of one kind, wherever those live. The callers are the
+ * application, the console and the relay of the outbox. The client exists before the engine starts, so that beans can
+ * inject its {@link #workers}. Thread-safe.
  */
 public class KindClient<S> implements OutboxRelay.Kind {
 
@@ -94,7 +95,10 @@ public class KindClient<S> implements OutboxRelay.Kind {
                 shared.heap());
     }
 
-    /** Sends the replies of a roster to their callers, and forwards its follow-ups. Must follow {@link #open}. Does not block. */
+    /**
+     * Sends the replies of a roster to their callers, and forwards its follow-ups. Must follow {@link #open}. Does not
+     * block.
+     */
     public void onNews(int roster, RosterNews news) {
         Context shared = Objects.requireNonNull(context);
         shared.acknowledgments().sendUnsaved(news.replies());

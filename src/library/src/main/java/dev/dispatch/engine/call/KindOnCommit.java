@@ -14,9 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The implementation of {@link Workers#onCommit}. It writes each change to the outbox in the
- * transaction of the caller. If that transaction cannot reach an outbox, a callback applies the change after the
- * commit. Thread-safe.
+ * The implementation of {@link Workers#onCommit}. It writes each change to the outbox in the transaction of the caller.
+ * If that transaction cannot reach an outbox, a callback applies the change after the commit. Thread-safe.
  */
 final class KindOnCommit<S> extends DeferredChanges<S> {
 

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The implementation of {@link Workers} for one kind. It passes each call to the class that does that job. Thread-safe.
  *
- * <p>With a store, a change then goes through {@code DurableClient} and {@code CallDelivery} to {@code Call}, which runs at the owner.
+ * <p>With a store, a change then goes through {@code DurableClient} and {@code CallDelivery} to {@code Call}, which
+ * runs at the owner.
  */
 public class KindWorkers<S> implements Workers<S> {
 

@@ -118,7 +118,9 @@ final class ListenerThreads implements Executor {
         }
     }
 
-    /** Slow listeners may wait for a service that the application needs too, so their usual time must not add threads. */
+    /**
+     * Slow listeners may wait for a service that the application needs too, so their usual time must not add threads.
+     */
     private void onSlowCall(long age) {
         slowestAge = Math.max(slowestAge, age);
         if (++slowCalls == THREADS) {

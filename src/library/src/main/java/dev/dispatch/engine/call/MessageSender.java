@@ -139,7 +139,9 @@ record MessageSender<S>(
         }
     }
 
-    /** The exception alone can go unnoticed. For example, the listener of a broker skips a record that keeps failing. */
+    /**
+     * The exception alone can go unnoticed. For example, the listener of a broker skips a record that keeps failing.
+     */
     private void warnOfFullMailbox(String name) {
         WorkerKind<S> kind = encoder.kind();
         fullMailboxes.log(

@@ -24,8 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for replies from the cluster. The owner pushes each reply, and the caller also polls, because a push can get lost. A success that the store has is
- * final. A failover could undo any other reply, so the caller claims it by an acknowledged command. Thread-safe.
+ * Waits for replies from the cluster. The owner pushes each reply, and the caller also polls, because a push can get
+ * lost. A success that the store has is final. A failover could undo any other reply, so the caller claims it by an
+ * acknowledged command. Thread-safe.
  *
  * @param futures creates the futures on which callers wait: plain ones, or those of a simulation
  */

@@ -27,8 +27,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the states of workers between their turns, with optimistic concurrency. It reads a worker, computes the new state, and sends
- * a compare-and-set. It retries after a conflict, and backs off while the worker takes a turn. Thread-safe.
+ * Replaces the states of workers between their turns, with optimistic concurrency. It reads a worker, computes the new
+ * state, and sends a compare-and-set. It retries after a conflict, and backs off while the worker takes a turn.
+ * Thread-safe.
  */
 final class StateUpdater<S> {
 

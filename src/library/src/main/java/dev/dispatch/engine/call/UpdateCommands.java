@@ -53,9 +53,8 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
     }
 
     /**
-     * The deadline of the present turn, not of its retry. So an update that keeps this deadline makes a failing worker due at
-     * once. An earlier version stored no schedule with a deadline, so that schedule is computed
-     * from the state.
+     * The deadline of the present turn, not of its retry. So an update that keeps this deadline makes a failing worker
+     * due at once. An earlier version stored no schedule with a deadline, so that schedule is computed from the state.
      */
     Deadline deadline(WorkerSnapshot worker, Supplier<S> state) {
         WorkerEntry entry = WorkerEntry.of(worker);

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the watched workers of one kind in rounds. Their owners keep no subscription, so a fault can only delay a watch.
- * All rosters are read at once, each page by page, and a slow one skips rounds. One thread uses all fields.
+ * Reads the watched workers of one kind in rounds. Their owners keep no subscription, so a fault can only delay a
+ * watch. All rosters are read at once, each page by page, and a slow one skips rounds. One thread uses all fields.
  */
 final class WatchPoller {
     private static final long MIN_PERIOD_MILLIS = 100;
@@ -62,7 +62,9 @@ final class WatchPoller {
                 System::nanoTime);
     }
 
-    /** These threads exist only while they have work. They inherit nothing from the thread that happens to start them. */
+    /**
+     * These threads exist only while they have work. They inherit nothing from the thread that happens to start them.
+     */
     static ThreadPoolExecutor threads(String name, int count) {
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         var pool = new ThreadPoolExecutor(count, count, 2_000, MILLISECONDS, new LinkedBlockingQueue<>(), task -> {

@@ -30,7 +30,9 @@ public final class Watches {
             this.listener = listener;
         }
 
-        /** Returns whether the listener gets this value. A busy one does not, because the next read makes up for that. */
+        /**
+         * Returns whether the listener gets this value. A busy one does not, because the next read makes up for that.
+         */
         boolean offer(@Nullable WorkerSnapshot worker, List<?> digest, Executor threads) {
             if (isBusy || digest.equals(last)) {
                 return false;

@@ -92,7 +92,10 @@ record WorkerBean(String name, String kind, ResolvableType type, boolean isPipel
         return KIND.matcher(kind).matches();
     }
 
-    /** Returns a type argument of a bean's supertype. Spring would return an inherited argument as a variable, which Jackson reads as its bound. */
+    /**
+     * Returns a type argument of a bean's supertype. Spring would return an inherited argument as a variable, which
+     * Jackson reads as its bound.
+     */
     static JavaType typeArgument(JsonMapper mapper, ResolvableType bean, Class<?> supertype, int index) {
         Type declared = bean.getType() instanceof ParameterizedType generic ? generic : bean.toClass();
         JavaType[] arguments = mapper.constructType(declared).findTypeParameters(supertype);

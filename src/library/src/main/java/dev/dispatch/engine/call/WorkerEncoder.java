@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the names, states and messages that a caller passes, and encodes them. Each error message names the worker. */
+/**
+ * Checks the names, states and messages that a caller passes, and encodes them. Each error message names the worker.
+ */
 record WorkerEncoder<S>(WorkerKind<S> kind) {
 
     /** Checks and normalizes the name of a new worker. */

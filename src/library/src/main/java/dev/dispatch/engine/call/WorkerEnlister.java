@@ -35,8 +35,7 @@ final class WorkerEnlister<S> {
 
     /**
      * Enlists the workers whose names are free, and returns their number. It checks all workers before it enlists any.
-     * To bound its memory, it keeps only the first chunk encoded after that check, and encodes the other workers
-     * again.
+     * To bound its memory, it keeps only the first chunk encoded after that check, and encodes the other workers again.
      */
     long enlist(Map<String, S> states) {
         long now = clock.millis();

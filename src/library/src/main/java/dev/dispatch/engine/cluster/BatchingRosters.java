@@ -21,7 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The rosters of one kind of an application. The {@link Transport} sends the commands for single rosters in batches. */
+/**
+ * The rosters of one kind of an application. The {@link Transport} sends the commands for single rosters in batches.
+ */
 public class BatchingRosters extends Rosters {
     private final Transport transport;
     private final Map<Integer, EntryId> entries = new HashMap<>();
@@ -54,7 +56,10 @@ public class BatchingRosters extends Rosters {
         return isServed;
     }
 
-    /** Ends attempts of a roster, and begins others if it is at home here. The stage completes when backups have done the same. */
+    /**
+     * Ends attempts of a roster, and begins others if it is at home here. The stage completes when backups have done
+     * the same.
+     */
     public CompletionStage<Exchange.Answer> exchange(int key, Exchange exchange, Exchange.Watcher watcher) {
         WorkerCommand.ExchangeOperation command =
                 new WorkerCommand.ExchangeOperation(new WorkerCommand.ExchangeTurns(exchange, !areStored()), watcher);

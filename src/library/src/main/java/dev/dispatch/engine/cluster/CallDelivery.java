@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Delivers one command to one stored roster. It sends the command again and again until it is acknowledged. Each such {@link Call} is a
- * <em>copy</em>, and the roster deduplicates the copies. Only the caller's thread uses a delivery.
+ * Delivers one command to one stored roster. It sends the command again and again until it is acknowledged. Each such
+ * {@link Call} is a <em>copy</em>, and the roster deduplicates the copies. Only the caller's thread uses a delivery.
  *
  * <p>A roster forgets the ids of commands at a load, and after some time. A delayed copy could then run a command
  * twice. So a command expires at a deadline, and at the roster's next load.
@@ -59,7 +59,9 @@ final class CallDelivery {
     /** The copies without an outcome. A slow outcome of an earlier copy is as good as that of the last one. */
     private final Deque<Copy> open = new ArrayDeque<>();
 
-    /** The load of the roster that the copies name; 0 while it is unknown. It must not change once a copy may have run. */
+    /**
+     * The load of the roster that the copies name; 0 while it is unknown. It must not change once a copy may have run.
+     */
     private long load;
 
     /**

@@ -15,7 +15,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.springframework.util.ErrorHandler;
 
-/** Polls the state of the cluster, and wakes the loops of all kinds when it changes. So a kind at rest costs nothing. Thread-safe. */
+/**
+ * Polls the state of the cluster, and wakes the loops of all kinds when it changes. So a kind at rest costs nothing.
+ * Thread-safe.
+ */
 public final class ClusterMonitor {
     /**
      * The pause between two polls. Only a poll notices a freeze or a step of the clock; all other changes also send an

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Makes the calls of an application with a store. A call returns when the backups have its change, and then the store, as far as
- * {@code dispatch.store.acknowledge} asks for that. Thread-safe.
+ * Makes the calls of an application with a store. A call returns when the backups have its change, and then the store,
+ * as far as {@code dispatch.store.acknowledge} asks for that. Thread-safe.
  *
  * <p>The default is {@code prefer-stored}, because applications rely on calls that succeed during an outage. Such a
  * call returns only after all listed instances have answered a ping. Otherwise a cut-off instance could still reach the
@@ -27,7 +27,10 @@ public final class DurableClient extends ReplicatingClient {
     final String kind;
     final Acknowledgments acknowledgments;
 
-    /** Caches the id of the present load of each roster, which each call must name. An owner corrects an outdated id in its reply. */
+    /**
+     * Caches the id of the present load of each roster, which each call must name. An owner corrects an outdated id in
+     * its reply.
+     */
     final Map<Integer, Long> loads = new ConcurrentHashMap<>();
 
     public DurableClient(String kind, ReplicatingClient client, Acknowledgments acknowledgments) {

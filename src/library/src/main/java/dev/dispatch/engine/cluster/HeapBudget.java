@@ -19,18 +19,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides what still fits into the heaps of an application's instances. Calls, turns, the outbox and loads of all kinds share one budget.
- * Thread-safe.
+ * Decides what still fits into the heaps of an application's instances. Calls, turns, the outbox and loads of all kinds
+ * share one budget. Thread-safe.
  *
- * <p>A measurement asks all rosters. So after each one, the budget grants a small part of the free memory without measuring again. If a
- * measurement is late or fails, the last one counts, less all that was granted since.
+ * <p>A measurement asks all rosters. So after each one, the budget grants a small part of the free memory without
+ * measuring again. If a measurement is late or fails, the last one counts, less all that was granted since.
  *
  * <p>A full instance would crash, and its rosters would then overflow the others. The budget keeps no reserve for the
  * loss of an instance, because it would then refuse workers that fit. An instance that waits for memory still becomes
  * ready, or an ordered start would never launch the next one.
  */
 public final class HeapBudget {
-    /** The part of the free memory that this instance grants after a measurement; other instances do the same meanwhile. */
+    /**
+     * The part of the free memory that this instance grants after a measurement; other instances do the same meanwhile.
+     */
     private static final int SHARE = 50;
 
     private static final long MIN_GRANT = 64 << 10;
@@ -85,7 +87,10 @@ public final class HeapBudget {
         }
     }
 
-    /** Keeps reserved bytes through measurements, which cannot see them before they are sent. A negative number releases them. */
+    /**
+     * Keeps reserved bytes through measurements, which cannot see them before they are sent. A negative number releases
+     * them.
+     */
     public synchronized void hold(long bytes) {
         held += bytes;
         granted += Math.max(0, -bytes); // the last measurement may have missed them
@@ -152,7 +157,10 @@ public final class HeapBudget {
         return false;
     }
 
-    /** Starts a measurement unless one is running. The survey runs outside the lock, which its answer needs on a thread of Hazelcast. */
+    /**
+     * Starts a measurement unless one is running. The survey runs outside the lock, which its answer needs on a thread
+     * of Hazelcast.
+     */
     private Measurement start() {
         CompletableFuture<Boolean> go = new CompletableFuture<>();
         Measurement running;

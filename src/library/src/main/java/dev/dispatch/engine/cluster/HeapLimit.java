@@ -2,7 +2,9 @@ package dev.dispatch.engine.cluster;
 
 import dev.dispatch.grid.registry.HeapCapacity;
 
-/** How far something may fill the heap of an instance. Each limit leaves room for the work that empties the heap again. */
+/**
+ * How far something may fill the heap of an instance. Each limit leaves room for the work that empties the heap again.
+ */
 public enum HeapLimit {
     CALLS(1),
 
@@ -12,7 +14,10 @@ public enum HeapLimit {
     /** If waiting messages have filled the heap, their receivers must still be able to change other workers. */
     TURNS(1.1),
 
-    /** All that a heap can hold. Only the end of a load goes this far, because a full instance is better than missing workers. */
+    /**
+     * All that a heap can hold. Only the end of a load goes this far, because a full instance is better than missing
+     * workers.
+     */
     ALL(1.2);
 
     private final double factor;

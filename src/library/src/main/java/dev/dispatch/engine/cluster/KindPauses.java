@@ -70,7 +70,9 @@ public final class KindPauses {
                 recordType("dispatch.kind-pause", KindPause.class));
     }
 
-    /** Waits up to 10 s for the pauses that the oldest instance knows. Shares them with each member that joins later. */
+    /**
+     * Waits up to 10 s for the pauses that the oldest instance knows. Shares them with each member that joins later.
+     */
     public void keepInMemory() {
         member.getCluster().addMembershipListener(new MembershipAdapter() {
             @Override
@@ -116,7 +118,9 @@ public final class KindPauses {
         return new KindPause(kind, user, Instant.ofEpochMilli(time), !isPaused);
     }
 
-    /** Replaces all pauses by those of the store. The read of the store began at the {@code nanoTime} {@code readAt}. */
+    /**
+     * Replaces all pauses by those of the store. The read of the store began at the {@code nanoTime} {@code readAt}.
+     */
     public synchronized void load(List<KindPause> stored, long readAt) {
         if (!isLoaded || readAt - currentAsOf > 0) {
             isLoaded = true;

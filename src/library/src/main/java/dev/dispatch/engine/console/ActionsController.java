@@ -106,7 +106,10 @@ record ActionsController(KindLookup kinds) {
         return new WorkerSelection(names, null, selection.enlistedUntil(), selection.filter());
     }
 
-    /** The paused workers with the names or the search of a selection. A selection has only one filter, so its own is dropped. */
+    /**
+     * The paused workers with the names or the search of a selection. A selection has only one filter, so its own is
+     * dropped.
+     */
     private static WorkerSelection paused(WorkerSelection selection) {
         return new WorkerSelection(
                 selection.names(),

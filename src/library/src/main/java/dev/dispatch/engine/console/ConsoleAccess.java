@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Who may read and steer workers by the console and its API. A user has a role if the servlet request says so, or if
- * the application's role hierarchy implies it. A user who has only the read-only role cannot change workers, even
- * if the hierarchy puts that role above the other one.
+ * the application's role hierarchy implies it. A user who has only the read-only role cannot change workers, even if
+ * the hierarchy puts that role above the other one.
  *
  * @param role that a logged-in user needs; {@code *} admits each one
  * @param authority of Spring Security, admits a user like the role; empty if there is none

@@ -40,7 +40,8 @@ import org.springframework.web.util.HtmlUtils;
 
 /**
  * Serves the console and the API of an application's workers. The application's security rules apply, and then
- * {@link ConsoleAccess}. Routes and JSON bypass the application's component scan, controller advice, message converters and error pages.
+ * {@link ConsoleAccess}. Routes and JSON bypass the application's component scan, controller advice, message converters
+ * and error pages.
  *
  * <p>A proxy may publish the console under another path. If the application has a context path such as {@code /shop},
  * the proxy must forward to {@code /shop/dispatch/} and {@code /shop/login}. With nginx, also add

@@ -14,14 +14,17 @@ import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The API of the instances.  */
+/** The API of the instances. */
 record InstancesController(Supplier<Instances> instances, Supplier<Overview> overview) {
     ServerResponse list(ServerRequest request) {
         parameters(request);
         return json(overview.get().read());
     }
 
-    /** The same list with the released names of its fields: {@code centers} for {@code instances}, and {@code city} for {@code name}. */
+    /**
+     * The same list with the released names of its fields: {@code centers} for {@code instances}, and {@code city} for
+     * {@code name}.
+     */
     ServerResponse listAsCenters(ServerRequest request) {
         parameters(request);
         ObjectNode view = Http.JSON.valueToTree(overview.get().read());

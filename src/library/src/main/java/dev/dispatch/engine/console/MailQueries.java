@@ -94,7 +94,10 @@ final class MailQueries {
         }
     }
 
-    /** Lists the selected messages in the order of their arrival, without their bodies. Leaves out the dead letters that exceed a mailbox. */
+    /**
+     * Lists the selected messages in the order of their arrival, without their bodies. Leaves out the dead letters that
+     * exceed a mailbox.
+     */
     record FindRetriable(MessageSelection selection, int limit) implements RosterQuery<Latest> {
         @Override
         public Latest run(Roster roster) {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * A waiting message or a dead letter.
  *
  * @param name of the worker
- * @param bodyText the JSON as a string, in which no parser rounds a number. Empty if the store is away, or has lost the body
+ * @param bodyText the JSON as a string, in which no parser rounds a number. Empty if the store is away, or has lost the
+ *     body
  * @param failures how many attempts have failed
  * @param reason why the message has failed, was postponed or is a dead letter
  * @param nextAttemptAt null unless the message waits for this time

@@ -24,7 +24,9 @@ record MessagesController(KindLookup kinds, DeadLetterSearch search) {
     /** Each roster sends the sort keys of all pages up to the requested one, so the depth has a limit. */
     private static final int MAX_DEAD_LETTERS = 10_000;
 
-    /** An action with this {@code until} spares the messages that join the list later. It is null if the list is empty. */
+    /**
+     * An action with this {@code until} spares the messages that join the list later. It is null if the list is empty.
+     */
     record PageResource(
             List<MessageResource> content,
             PageMetadata page,

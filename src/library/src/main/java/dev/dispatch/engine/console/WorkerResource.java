@@ -114,8 +114,8 @@ record WorkerResource(
     }
 
     /**
-     * Whether a {@code GiveUpHandler} has finished the worker. A line of the history says "Gave up" only if the handler runs
-     * next, whereas the last failure also says so after a resume. Lines of crashes and messages are skipped.
+     * Whether a {@code GiveUpHandler} has finished the worker. A line of the history says "Gave up" only if the handler
+     * runs next, whereas the last failure also says so after a resume. Lines of crashes and messages are skipped.
      */
     private static boolean isFinishedByHandler(@Nullable History last) {
         return last != null
@@ -151,7 +151,10 @@ record WorkerResource(
                 && line.at() <= entry.failure().at();
     }
 
-    /** Whether the last turn has ended with a failure. A recurring job that gives up is not failing, because it waits for its next turn. */
+    /**
+     * Whether the last turn has ended with a failure. A recurring job that gives up is not failing, because it waits
+     * for its next turn.
+     */
     private static boolean hasSkippedTurn(WorkerEntry entry) {
         WorkerEntry.Failure failure = entry.failure();
         History last = entry.history();

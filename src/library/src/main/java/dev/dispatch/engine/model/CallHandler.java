@@ -18,11 +18,14 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the calls of an application on a roster. It deduplicates repeated commands, and decides whether a call or a turn
- * comes first.
+ * Executes the calls of an application on a roster. It deduplicates repeated commands, and decides whether a call or a
+ * turn comes first.
  */
 public final class CallHandler {
-    /** The answer to an update. After a conflict, the next attempt waits for a second, so that the caller can retry first. */
+    /**
+     * The answer to an update. After a conflict, the next attempt waits for a second, so that the caller can retry
+     * first.
+     */
     public enum UpdateResult {
         /** The worker is gone, has changed since it was read, or is about to take a turn. */
         OUTDATED,
@@ -99,7 +102,8 @@ public final class CallHandler {
      *
      * @param enlistedAt identifies the worker that the caller has read, among workers of the same name
      * @param revision the {@link WorkerEntry#revision} that the caller has read
-     * @param isEqual whether the new state equals the present one, even if their bytes differ; the turn then keeps its id
+     * @param isEqual whether the new state equals the present one, even if their bytes differ; the turn then keeps its
+     *     id
      */
     public UpdateResult update(
             UUID command,
@@ -160,7 +164,10 @@ public final class CallHandler {
         return null;
     }
 
-    /** Sets new deadlines, and returns their number. Skips workers that are running, or have another revision. Idempotent. */
+    /**
+     * Sets new deadlines, and returns their number. Skips workers that are running, or have another revision.
+     * Idempotent.
+     */
     public int reschedule(List<NewDeadline> deadlines) {
         int rescheduled = 0;
         for (NewDeadline deadline : deadlines) {

@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The trace contexts of the calls that have enlisted workers. Each is kept until its worker has completed a turn, so that
- * every attempt of the first turn continues the trace. Best effort: a merge and a cold start lose the traces.
+ * The trace contexts of the calls that have enlisted workers. Each is kept until its worker has completed a turn, so
+ * that every attempt of the first turn continues the trace. Best effort: a merge and a cold start lose the traces.
  */
 final class CallerTraces {
     private final Map<String, String> byName = new TreeMap<>();

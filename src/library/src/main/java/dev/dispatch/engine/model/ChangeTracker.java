@@ -11,11 +11,14 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the changes of workers in the {@link SaveLog}, if the roster has a store. Every change moves the mark. This class
- * decides whether a change is also queued for the next save, or deferred because its worker takes turns often.
+ * Records the changes of workers in the {@link SaveLog}, if the roster has a store. Every change moves the mark. This
+ * class decides whether a change is also queued for the next save, or deferred because its worker takes turns often.
  */
 final class ChangeTracker {
-    /** For so long after a crash has taken all replicas, the store gets each attempt. It counts from the first request for turns. */
+    /**
+     * For so long after a crash has taken all replicas, the store gets each attempt. It counts from the first request
+     * for turns.
+     */
     private static final long RECORDING_MILLIS = 30_000;
 
     private final EntryColumns workers;
@@ -24,7 +27,10 @@ final class ChangeTracker {
     /** True only while a command runs whose caller waits for the store. */
     private boolean isCallerWaiting;
 
-    /** When the recording ends, in the time of the cluster; 0 if it is over. {@link Roster#NEVER} before the first request for turns, and for jobs. */
+    /**
+     * When the recording ends, in the time of the cluster; 0 if it is over. {@link Roster#NEVER} before the first
+     * request for turns, and for jobs.
+     */
     long recordsUntil;
 
     ChangeTracker(EntryColumns workers, @Nullable SaveLog log) {

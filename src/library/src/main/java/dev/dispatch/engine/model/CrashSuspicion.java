@@ -15,13 +15,14 @@ import java.util.UUID;
  *
  * <ol>
  *   <li>After the first crash, the turn runs again at once.
- *   <li>After the second crash in a row, the worker is a suspect. It waits 10 s, so the lost instances have time to restart.
- *       Each instance then runs one suspect at a time.
- *   <li>After the third crash in a row, the worker is paused. If it was handling a message, that message becomes a dead letter instead.
+ *   <li>After the second crash in a row, the worker is a suspect. It waits 10 s, so the lost instances have time to
+ *       restart. Each instance then runs one suspect at a time.
+ *   <li>After the third crash in a row, the worker is paused. If it was handling a message, that message becomes a dead
+ *       letter instead.
  * </ol>
  *
- * <p>A crash can take all replicas of a roster. So while a crash is likely, the store gets each attempt before it begins, and the next load
- * counts it; see {@link ChangeTracker#recordsAttemptsOf}.
+ * <p>A crash can take all replicas of a roster. So while a crash is likely, the store gets each attempt before it
+ * begins, and the next load counts it; see {@link ChangeTracker#recordsAttemptsOf}.
  *
  * <p>A kill during a graceful stop is no crash. A stopping instance tells its rosters by {@link Exchange#isStopping},
  * and the next load by its row in the store; see {@link LoadCause}.

@@ -4,14 +4,17 @@ import java.util.BitSet;
 import java.util.function.IntToLongFunction;
 
 /**
- * Finds the slot with the earliest deadline: a tournament tree with 4 bytes a slot. Of equal deadlines, the lower slot comes first, so all
- * replicas agree, whatever their history. A change takes logarithmic time.
+ * Finds the slot with the earliest deadline: a tournament tree with 4 bytes a slot. Of equal deadlines, the lower slot
+ * comes first, so all replicas agree, whatever their history. A change takes logarithmic time.
  */
 public final class DeadlineIndex {
     private final IntToLongFunction deadlines;
     private final BitSet skipped = new BitSet();
 
-    /** The winner of each inner node. Node {@code n} has the children {@code 2n} and {@code 2n + 1}; the slots follow the inner nodes. */
+    /**
+     * The winner of each inner node. Node {@code n} has the children {@code 2n} and {@code 2n + 1}; the slots follow
+     * the inner nodes.
+     */
     private int[] winners = {};
 
     /** {@code deadlines} gives {@link Long#MAX_VALUE} for a slot that is not used. */

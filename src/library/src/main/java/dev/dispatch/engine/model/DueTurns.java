@@ -20,9 +20,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands out the due turns of a roster, the oldest deadline first. It skips a turn that is blocked, because the turn waits for
- * the store, for a terminated worker of the same name, or for another {@linkplain CrashSuspicion suspect}.
- * A request can also {@linkplain Request#skipsBacklog skip the backlog}, for the workers that callers wait for.
+ * Hands out the due turns of a roster, the oldest deadline first. It skips a turn that is blocked, because the turn
+ * waits for the store, for a terminated worker of the same name, or for another {@linkplain CrashSuspicion suspect}. A
+ * request can also {@linkplain Request#skipsBacklog skip the backlog}, for the workers that callers wait for.
  */
 final class DueTurns {
 
@@ -168,7 +168,10 @@ final class DueTurns {
             return nextTurnAt;
         }
 
-        /** Begins the next attempt of each called worker, the oldest message first. The slot breaks ties alike at all replicas. */
+        /**
+         * Begins the next attempt of each called worker, the oldest message first. The slot breaks ties alike at all
+         * replicas.
+         */
         private void beginCalled() {
             List<Integer> slots = workers.calledNames().stream()
                     .map(workers::find)
@@ -237,7 +240,10 @@ final class DueTurns {
         }
     }
 
-    /** Chooses what a due worker does next: whatever has been due for longer, so neither starves. Null for the scheduled turn. */
+    /**
+     * Chooses what a due worker does next: whatever has been due for longer, so neither starves. Null for the scheduled
+     * turn.
+     */
     private @Nullable Envelope nextMessage(int slot, Request request, long now) {
         Envelope message = workers.firstMessage(slot);
         if (message == null) {

@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The workers of a {@link WorkerRoster} in memory, with indexes of their deadlines and of the running ones. The columns are
- * arrays, not those of the database. {@link WorkerEntry} says how to add a field.
+ * The workers of a {@link WorkerRoster} in memory, with indexes of their deadlines and of the running ones. The columns
+ * are arrays, not those of the database. {@link WorkerEntry} says how to add a field.
  */
 final class EntryColumns extends WorkerColumns {
     /** Up to this size, a roster keeps detailed histories. Its kind then has some 10,000 workers. */
@@ -49,7 +49,10 @@ final class EntryColumns extends WorkerColumns {
         return entries.get(slot);
     }
 
-    /** For scans, because it allocates nothing. Null means that the worker is waiting, has no hold, and has never failed. */
+    /**
+     * For scans, because it allocates nothing. Null means that the worker is waiting, has no hold, and has never
+     * failed.
+     */
     @Nullable
     WorkerEntry entryIfUnpacked(int slot) {
         return entries.getIfUnpacked(slot);

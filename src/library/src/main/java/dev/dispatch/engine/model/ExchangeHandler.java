@@ -10,7 +10,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Executes an {@link Exchange}: records where the roster lives, ends the attempts that are over, and hands out due turns. */
+/**
+ * Executes an {@link Exchange}: records where the roster lives, ends the attempts that are over, and hands out due
+ * turns.
+ */
 final class ExchangeHandler {
     private final Roster roster;
     private final RosterClock clock;
@@ -21,7 +24,10 @@ final class ExchangeHandler {
     private final VersionClock versions;
     private final TurnLoopNotifier home;
 
-    /** The first token of the latest exchange of each process. An older exchange can arrive late, and must change nothing. */
+    /**
+     * The first token of the latest exchange of each process. An older exchange can arrive late, and must change
+     * nothing.
+     */
     private final Map<UUID, Long> latestTokens = new TreeMap<>();
 
     private UUID homeMember = new UUID(0, 0);

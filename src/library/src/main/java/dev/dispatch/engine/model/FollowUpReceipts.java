@@ -7,8 +7,9 @@ import java.time.Duration;
 import java.util.UUID;
 
 /**
- * The follow-ups that a roster without a store has applied, and that their sources may still have. A source can be unable to act for longer
- * than a roster remembers commands. So a receipt stays until its source has removed the follow-up.
+ * The follow-ups that a roster without a store has applied, and that their sources may still have. A source can be
+ * unable to act for longer than a roster remembers commands. So a receipt stays until its source has removed the
+ * follow-up.
  */
 public final class FollowUpReceipts {
 

@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The hash has 72 bits of SHA-256. A collision makes a merge remove a living worker, unless that worker enlisted
  * later than the ended one. With two million workers and full tables, the chance is 3 in 10^11 for each merge. Finding
- * a name that collides with an existing one takes some 10^17 tries. Finding two new names that collide takes 10^12,
- * and endangers only these two workers.
+ * a name that collides with an existing one takes some 10^17 tries. Finding two new names that collide takes 10^12, and
+ * endangers only these two workers.
  */
 final class HashedTombstoneTable implements TombstoneTable {
     /**
-     * Bounds the memory: 53 rosters x 256 buckets x 256 x 18 bytes = 63 MB per replica. Of the latest 32,768 ends, a bucket gets 128 on
-     * average, and too many with a chance below 10^-20. Ends of one minute count as equally late.
+     * Bounds the memory: 53 rosters x 256 buckets x 256 x 18 bytes = 63 MB per replica. Of the latest 32,768 ends, a
+     * bucket gets 128 on average, and too many with a chance below 10^-20. Ends of one minute count as equally late.
      */
     private static final PackedTable.Layout LAYOUT = new PackedTable.Layout(0, 4, 60_000, 6, RETENTION_MILLIS, 256);
 

@@ -22,8 +22,9 @@ import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
 /**
- * Merges the mail of the two sides of a split, without a store. The mailbox, the keys and the follow-ups of a worker come from the side whose
- * state has won. A message that waits only on the losing side may already be part of that state. So it becomes a dead letter, and an operator decides.
+ * Merges the mail of the two sides of a split, without a store. The mailbox, the keys and the follow-ups of a worker
+ * come from the side whose state has won. A message that waits only on the losing side may already be part of that
+ * state. So it becomes a dead letter, and an operator decides.
  */
 final class MailMerge {
 

@@ -75,8 +75,9 @@ public final class MailOperations {
     }
 
     /**
-     * Moves a dead letter to the end of its mailbox, or makes the retry of a first message due now. Returns false if there is no such message, or
-     * if {@link MessageIntake#send} would refuse it. The caller brings the body, which the roster may have left to the store.
+     * Moves a dead letter to the end of its mailbox, or makes the retry of a first message due now. Returns false if
+     * there is no such message, or if {@link MessageIntake#send} would refuse it. The caller brings the body, which the
+     * roster may have left to the store.
      */
     public boolean retry(Message message, @Nullable NewWorker initial, int limit, long now) {
         String name = message.name();

@@ -32,8 +32,8 @@ public final class OutboxHandler {
     /**
      * Applies a row of the outbox at most once. Returns true if the row is applied now or was applied before.
      *
-     * @param from the {@linkplain SaveLog#storedMark stored mark} before the row was read. If the mark has moved, the row is
-     *     refused, because that save may have deleted the row and its receipt
+     * @param from the {@linkplain SaveLog#storedMark stored mark} before the row was read. If the mark has moved, the
+     *     row is refused, because that save may have deleted the row and its receipt
      * @param change applies the row, or returns false if the row must wait
      * @param isFollowed whether the outbox has a later row of this name, for which the next turn must wait
      * @param holdsWhileWaiting false for a row that waits for room, because the turns of its worker may make that room
@@ -62,14 +62,17 @@ public final class OutboxHandler {
         return isApplied;
     }
 
-    /** Holds the turn of a worker that was just loaded until its rows of the outbox are applied, because they may terminate it. */
+    /**
+     * Holds the turn of a worker that was just loaded until its rows of the outbox are applied, because they may
+     * terminate it.
+     */
     public void holdAfterLoad(String name) {
         hold(name, TurnHolds.UNTIL_FIRST_EXCHANGE);
     }
 
     /**
-     * Starts the timeouts of the holds that a load has set. They cannot start with the load, because the cluster may then
-     * have too few instances to apply rows for a long time.
+     * Starts the timeouts of the holds that a load has set. They cannot start with the load, because the cluster may
+     * then have too few instances to apply rows for a long time.
      */
     void startTimeouts(long now) {
         for (int slot = 0; slot < workers.size(); slot++) {

@@ -8,21 +8,30 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An array of {@link WorkerEntry} that needs little heap. Most workers only sleep until their next turn. Such a worker is packed
- * into a {@linkplain RowCodec row}, and has no entry object.
+ * An array of {@link WorkerEntry} that needs little heap. Most workers only sleep until their next turn. Such a worker
+ * is packed into a {@linkplain RowCodec row}, and has no entry object.
  */
 final class PackedEntries {
     private static final int CACHED_TEMPLATES = 16;
 
-    /** The row of each packed worker. A running worker keeps its stale row, so that the result of the turn can reuse the array. */
+    /**
+     * The row of each packed worker. A running worker keeps its stale row, so that the result of the turn can reuse the
+     * array.
+     */
     private byte[] @Nullable [] rows = {};
 
-    /** The entry of an unpacked worker, or the {@linkplain RowCodec#largeState large state} of a packed one. One array for both saves heap. */
+    /**
+     * The entry of an unpacked worker, or the {@linkplain RowCodec#largeState large state} of a packed one. One array
+     * for both saves heap.
+     */
     private @Nullable Object[] objects = {};
 
     private final BitSet unpacked = new BitSet();
 
-    /** Histories that many workers share. A worker's own history differs from its template only in time, duration and count, which are in the row. */
+    /**
+     * Histories that many workers share. A worker's own history differs from its template only in time, duration and
+     * count, which are in the row.
+     */
     private @Nullable History[] templates = {};
 
     /** Indexed by a hash of the host. */

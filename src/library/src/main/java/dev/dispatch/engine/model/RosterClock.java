@@ -8,9 +8,10 @@ import java.util.function.Supplier;
 /**
  * Keeps a roster independent of wall clocks, except for the deadlines of its turns.
  *
- * <p>Command ids expire by the time of the cluster, which does not step. Holds, messages and replies have times of the owner's wall clock,
- * because they compete with turns. That clock can step, and the next owner can have another. Then all these times move with it, so that
- * each delay keeps its length. A merge is the exception; see {@link #rewindAfterMerge}.
+ * <p>Command ids expire by the time of the cluster, which does not step. Holds, messages and replies have times of the
+ * owner's wall clock, because they compete with turns. That clock can step, and the next owner can have another. Then
+ * all these times move with it, so that each delay keeps its length. A merge is the exception; see
+ * {@link #rewindAfterMerge}.
  */
 final class RosterClock {
     private static final long UNKNOWN = Long.MIN_VALUE;

@@ -18,7 +18,10 @@ import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a roster reports to the console and to metrics: its counts, its activity, its heap, and the workers that ended last. */
+/**
+ * What a roster reports to the console and to metrics: its counts, its activity, its heap, and the workers that ended
+ * last.
+ */
 final class RosterStatistics {
 
     private static final int MAX_ENDED_BYTES = 24_000;
@@ -43,7 +46,10 @@ final class RosterStatistics {
         activity.recordWait(workers.dueSince(slot), now, false);
     }
 
-    /** Must precede a call's change of a worker. The change resets the wait, which would then be missing from past minutes. */
+    /**
+     * Must precede a call's change of a worker. The change resets the wait, which would then be missing from past
+     * minutes.
+     */
     void recordWaitIfOverdue(int slot, long now) {
         // A wait counts from the version. In a minority, versions do not follow the time, so nothing is reset
         if (!versions.isInMinority() && workers.isOverdue(slot, now)) {

@@ -12,13 +12,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs a {@link WorkerEntry} into one byte array, its <em>row</em>: some 30 bytes of numbers, and the state unless it is
- * {@linkplain #largeState large}. A row is overwritten in place, so only {@link PackedEntries} may refer to it. Not thread-safe.
+ * Packs a {@link WorkerEntry} into one byte array, its <em>row</em>: some 30 bytes of numbers, and the state unless it
+ * is {@linkplain #largeState large}. A row is overwritten in place, so only {@link PackedEntries} may refer to it. Not
+ * thread-safe.
  *
  * <p>A new field of the entry goes into one of two places:
  *
  * <ul>
- *   <li>If few workers have a value, let {@link #isPackable} require the default, and return the default in {@link #unpack}.
+ *   <li>If few workers have a value, let {@link #isPackable} require the default, and return the default in
+ *       {@link #unpack}.
  *   <li>If most workers have one, write it in {@link #pack}, and read it in {@link #unpack}.
  * </ul>
  */
@@ -28,7 +30,10 @@ final class RowCodec {
 
     private static final int MAX_NUMBER_BYTES = 128;
 
-    /** The JVM pads each array to a multiple of this many bytes. So a row that is rounded up costs no more heap, and fits more results. */
+    /**
+     * The JVM pads each array to a multiple of this many bytes. So a row that is rounded up costs no more heap, and
+     * fits more results.
+     */
     private static final int ALIGNMENT = 8;
 
     // The offsets in a row. The state comes last
@@ -57,7 +62,10 @@ final class RowCodec {
         return entry.state().length > MAX_STATE_BYTES ? entry.state() : null;
     }
 
-    /** Packs an entry into a row. Reuses {@code old} if it has the right length, so that most turns leave nothing for the garbage collector to copy. */
+    /**
+     * Packs an entry into a row. Reuses {@code old} if it has the right length, so that most turns leave nothing for
+     * the garbage collector to copy.
+     */
     byte[] pack(WorkerEntry entry, byte @Nullable [] old) {
         long version = entry.version();
         LONGS.set(scratch, VERSION, version);
@@ -80,7 +88,10 @@ final class RowCodec {
         return row;
     }
 
-    /** Rebuilds an entry. {@code template} must be {@linkplain History#isLike like} the entry's history, or null if the entry has none. */
+    /**
+     * Rebuilds an entry. {@code template} must be {@linkplain History#isLike like} the entry's history, or null if the
+     * entry has none.
+     */
     static WorkerEntry unpack(byte[] row, byte @Nullable [] largeState, @Nullable History template) {
         long version = version(row);
         Varints numbers = new Varints(row);

@@ -21,8 +21,8 @@ import java.util.UUID;
 import java.util.function.BinaryOperator;
 
 /**
- * Follows the attempts that a roster has handed out, and ends each of them: by its result, or because its process no longer
- * runs it. After a failover, this is where the turns of the lost instance become due again.
+ * Follows the attempts that a roster has handed out, and ends each of them: by its result, or because its process no
+ * longer runs it. After a failover, this is where the turns of the lost instance become due again.
  */
 final class RunningAttempts {
     private final EntryColumns workers;
@@ -32,7 +32,10 @@ final class RunningAttempts {
     private final TurnLoopNotifier home;
     private final CrashSuspicion suspicion = new CrashSuspicion();
 
-    /** The attempts that still run although their workers or messages are gone, by name. The next attempt of that name must wait. */
+    /**
+     * The attempts that still run although their workers or messages are gone, by name. The next attempt of that name
+     * must wait.
+     */
     private final Map<String, Attempt> orphans = new TreeMap<>();
 
     /** True from a merge until the next exchange of the home; see {@link #abandonRevived}. */
@@ -54,7 +57,10 @@ final class RunningAttempts {
         this.home = home;
     }
 
-    /** Ends the attempts that are over. Returns the tokens that the sender still runs, but whose results will be refused. */
+    /**
+     * Ends the attempts that are over. Returns the tokens that the sender still runs, but whose results will be
+     * refused.
+     */
     long[] reconcile(Exchange exchange) {
         Request request = exchange.request();
         if (exchange.isStopping()) {
@@ -167,8 +173,8 @@ final class RunningAttempts {
     }
 
     /**
-     * A merge can revive an attempt whose process has already reported its end, and will not report it again. So the home
-     * abandons the attempts of all other living processes. {@link #endLost} handles the processes that are gone.
+     * A merge can revive an attempt whose process has already reported its end, and will not report it again. So the
+     * home abandons the attempts of all other living processes. {@link #endLost} handles the processes that are gone.
      */
     private void abandonRevived(UUID homeProcess, Set<UUID> living) {
         orphans.values().removeIf(attempt -> !attempt.process().equals(homeProcess));

@@ -31,16 +31,19 @@ import org.jspecify.annotations.Nullable;
  * roster, so a new owner saves what the last one did not. A change goes through three steps:
  *
  * <ol>
- * <li>The change moves the {@link Mark} of the roster, and its worker is {@linkplain #queue queued}.
- * <li>A {@linkplain #checkpoint checkpoint} collects the queued workers. The store gets them together with the mark.
- * <li>The roster is {@linkplain #compare compared} with the stored mark, and forgets the changes up to that mark.
+ *   <li>The change moves the {@link Mark} of the roster, and its worker is {@linkplain #queue queued}.
+ *   <li>A {@linkplain #checkpoint checkpoint} collects the queued workers. The store gets them together with the mark.
+ *   <li>The roster is {@linkplain #compare compared} with the stored mark, and forgets the changes up to that mark.
  * </ol>
  *
  * <p>The store only ever gets the mark of a checkpoint. So the marks of the unconfirmed checkpoints are enough to tell
  * whether this replica has all that the store has.
  */
 public final class SaveLog {
-    /** The turns of a worker are saved at least once in this period. In between, they wait for {@code WorkerRoster.queueDeferredChanges}. */
+    /**
+     * The turns of a worker are saved at least once in this period. In between, they wait for
+     * {@code WorkerRoster.queueDeferredChanges}.
+     */
     public static final long SAVE_PERIOD_MILLIS = 30_000;
 
     /** If more ended workers than this are unsaved, the log forgets all names, and the next checkpoint is full. */
@@ -195,7 +198,9 @@ public final class SaveLog {
         return stored;
     }
 
-    /** Whether this replica was found to have all that the store has, in this epoch of the member list or a later one. */
+    /**
+     * Whether this replica was found to have all that the store has, in this epoch of the member list or a later one.
+     */
     public boolean isComparedIn(long epoch) {
         return comparedIn >= epoch;
     }

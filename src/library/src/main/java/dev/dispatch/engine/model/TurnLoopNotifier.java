@@ -12,11 +12,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the turn loop of this process what happens to a roster between two exchanges. It is not replicated, so no change of
- * the roster may depend on it.
+ * Tells the turn loop of this process what happens to a roster between two exchanges. It is not replicated, so no
+ * change of the roster may depend on it.
  */
 final class TurnLoopNotifier {
-    /** A save or a comparison wakes the home for the turns that wait for it. If none comes, the home asks again after this time. */
+    /**
+     * A save or a comparison wakes the home for the turns that wait for it. If none comes, the home asks again after
+     * this time.
+     */
     static final long SAVE_RECHECK_MILLIS = 500;
 
     private @Nullable Watcher watcher;
@@ -31,7 +34,9 @@ final class TurnLoopNotifier {
 
     private boolean hasAskedForExchange;
 
-    /** The watcher of the home's running exchange; null between exchanges. The answer to that exchange carries the news. */
+    /**
+     * The watcher of the home's running exchange; null between exchanges. The answer to that exchange carries the news.
+     */
     private @Nullable Watcher answered;
 
     private final List<RosterNews.GaveUp> gaveUp = new ArrayList<>();
@@ -49,7 +54,10 @@ final class TurnLoopNotifier {
         answered = null;
     }
 
-    /** Stops all notifications but {@link #askForSave} until {@link #attach}. Collects replies meanwhile, unless this is a backup. */
+    /**
+     * Stops all notifications but {@link #askForSave} until {@link #attach}. Collects replies meanwhile, unless this is
+     * a backup.
+     */
     void beginExchange(@Nullable Watcher next) {
         watcher = null;
         answered = next;

@@ -17,7 +17,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The {@linkplain MailChange changes of mail} that the store lacks. Part of the {@link SaveLog}. Numbers are those of marks. */
+/**
+ * The {@linkplain MailChange changes of mail} that the store lacks. Part of the {@link SaveLog}. Numbers are those of
+ * marks.
+ */
 public final class UnsavedMail {
     /** With more unsaved follow-ups than this, the saves are behind. */
     private static final long MAX_FOLLOW_UP_BYTES = 1 << 20;
@@ -25,7 +28,8 @@ public final class UnsavedMail {
     /**
      * The last change of one identity.
      *
-     * @param arrival the number at which the message arrived; 0 if the store has the message already, and for other changes
+     * @param arrival the number at which the message arrived; 0 if the store has the message already, and for other
+     *     changes
      * @param isAwaited whether the sender waits until the store has the message
      */
     public record Change(MailChange item, long number, long arrival, boolean isAwaited) {}

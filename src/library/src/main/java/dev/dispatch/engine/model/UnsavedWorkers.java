@@ -15,7 +15,10 @@ import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The workers whose last change the store lacks. Each is either queued for the next save, or set aside because the store rejects it. */
+/**
+ * The workers whose last change the store lacks. Each is either queued for the next save, or set aside because the
+ * store rejects it.
+ */
 final class UnsavedWorkers {
     private Map<String, Change> queued = new LinkedHashMap<>();
     private final Map<String, Change> rejected = new LinkedHashMap<>();
@@ -79,7 +82,10 @@ final class UnsavedWorkers {
         return rejected.values();
     }
 
-    /** The rows that a save writes: those of the queued workers and, in a full save, of all living ones that are not rejected. */
+    /**
+     * The rows that a save writes: those of the queued workers and, in a full save, of all living ones that are not
+     * rejected.
+     */
     List<WorkerSnapshot> rows(Roster roster, boolean isFull) {
         Stream<String> names = isFull
                 ? Stream.concat(roster.names().stream(), queued.keySet().stream())

@@ -3,8 +3,8 @@ package dev.dispatch.engine.model;
 /**
  * Gives each change of a worker its version. When the sides of a split merge, the higher version wins.
  *
- * <p>A version is normally the time of the change. The smaller side of a split only adds one to the last version. So its
- * change wins only if the larger side has not changed the worker.
+ * <p>A version is normally the time of the change. The smaller side of a split only adds one to the last version. So
+ * its change wins only if the larger side has not changed the worker.
  */
 final class VersionClock {
     private boolean isInMinority;

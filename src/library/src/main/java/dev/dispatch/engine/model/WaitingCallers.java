@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The callers that wait until the store has their changes of a roster. They are not replicated. After a failover, a caller
- * repeats its call at the new owner, so its answer and its acknowledgment come from the same replica.
+ * The callers that wait until the store has their changes of a roster. They are not replicated. After a failover, a
+ * caller repeats its call at the new owner, so its answer and its acknowledgment come from the same replica.
  */
 final class WaitingCallers {
     /** {@code number} is that of the mark after the call, and {@code names} selects the workers of the call. */

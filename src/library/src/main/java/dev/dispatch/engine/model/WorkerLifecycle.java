@@ -28,9 +28,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of a worker. Each {@link Event} has one method here, and every change goes through one of these methods.
- * {@link #crash} and {@link #resume} let {@link CrashSuspicion} set some fields. Only a load
- * and a merge bypass this class, because they copy whole workers.
+ * The state machine of a worker. Each {@link Event} has one method here, and every change goes through one of these
+ * methods. {@link #crash} and {@link #resume} let {@link CrashSuspicion} set some fields. Only a load and a merge
+ * bypass this class, because they copy whole workers.
  *
  * <pre>{@code
  *                       begin               finish
@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  *            PAUSED              FAILING
  * }</pre>
  *
- * <p>The diagram shows the common transitions, and {@link Event} lists all of them. A method that takes an entry expects
- * the present entry of that slot.
+ * <p>The diagram shows the common transitions, and {@link Event} lists all of them. A method that takes an entry
+ * expects the present entry of that slot.
  */
 final class WorkerLifecycle {
 
@@ -207,8 +207,8 @@ final class WorkerLifecycle {
     }
 
     /**
-     * Schedules the retry of a failed attempt. The retry is due at the time that {@code turn.RetryBackoff} has put in the result,
-     * or now if {@code run} was called during the attempt.
+     * Schedules the retry of a failed attempt. The retry is due at the time that {@code turn.RetryBackoff} has put in
+     * the result, or now if {@code run} was called during the attempt.
      */
     void fail(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
         EntryBuilder next = afterResult(entry, result, now);
@@ -223,7 +223,9 @@ final class WorkerLifecycle {
         changes.attemptEnded(slot, entry, mustSave);
     }
 
-    /** Pauses a worker whose turn has used up its attempts. The turn stays due, so it runs again after {@link #resume}. */
+    /**
+     * Pauses a worker whose turn has used up its attempts. The turn stays due, so it runs again after {@link #resume}.
+     */
     void giveUp(int slot, WorkerEntry entry, TurnResult result, long now) {
         EntryBuilder next = afterResult(entry, result, now);
         Failure failure = lastFailure(entry, result, now);
@@ -258,8 +260,8 @@ final class WorkerLifecycle {
     }
 
     /**
-     * Ends the attempt of a message, whether or not it has succeeded. The scheduled turn keeps its time, its id and its backoff,
-     * unless the message has moved it. {@link MessageResults} changes the mailbox.
+     * Ends the attempt of a message, whether or not it has succeeded. The scheduled turn keeps its time, its id and its
+     * backoff, unless the message has moved it. {@link MessageResults} changes the mailbox.
      */
     void receive(int slot, WorkerEntry entry, TurnResult result, long now) {
         EntryBuilder next = afterResult(entry, result, now);
@@ -278,8 +280,8 @@ final class WorkerLifecycle {
     }
 
     /**
-     * Notes that an attempt has gone on with the next message, after the {@link #receive} of its last result. The attempt
-     * has done so before any pause or hold that the worker has now.
+     * Notes that an attempt has gone on with the next message, after the {@link #receive} of its last result. The
+     * attempt has done so before any pause or hold that the worker has now.
      */
     void continueWith(int slot, WorkerEntry entry, Envelope next, Attempt last, TurnResult result) {
         transition(Event.CONTINUE, slot, entry, entry.continuedWith(next, last, result), workers.nextTurnAt[slot]);
@@ -294,7 +296,10 @@ final class WorkerLifecycle {
         return next;
     }
 
-    /** Ends an attempt whose process has crashed or run out of memory. {@link CrashSuspicion} may hold or pause the worker. */
+    /**
+     * Ends an attempt whose process has crashed or run out of memory. {@link CrashSuspicion} may hold or pause the
+     * worker.
+     */
     void crash(int slot, WorkerEntry entry, long now) {
         EntryBuilder next = afterLoss(entry, now);
         CrashSuspicion.countCrash(entry, next, now);
@@ -303,8 +308,8 @@ final class WorkerLifecycle {
     }
 
     /**
-     * Ends an attempt whose process was killed during its stop. Unlike {@link #abandon}, it raises the version of the entry,
-     * so that a job can tell a lost run from a missed one.
+     * Ends an attempt whose process was killed during its stop. Unlike {@link #abandon}, it raises the version of the
+     * entry, so that a job can tell a lost run from a missed one.
      */
     void lose(int slot, WorkerEntry entry, long now) {
         transition(Event.LOSE, slot, entry, afterLoss(entry, now).build(), workers.nextTurnAt[slot]);
@@ -333,8 +338,8 @@ final class WorkerLifecycle {
     }
 
     /**
-     * Forgets an attempt that its instance has not run, and holds the turn, which keeps its deadline and its id. If {@code next} comes from
-     * another schedule, it replaces the deadline instead.
+     * Forgets an attempt that its instance has not run, and holds the turn, which keeps its deadline and its id. If
+     * {@code next} comes from another schedule, it replaces the deadline instead.
      */
     void postpone(int slot, WorkerEntry entry, Deadline next) {
         abandon(slot, entry);
@@ -389,7 +394,10 @@ final class WorkerLifecycle {
         changes.save(slot);
     }
 
-    /** Ends a pause. A worker that was paused is no longer suspected of crashes, and one that gave up gets all its attempts again. */
+    /**
+     * Ends a pause. A worker that was paused is no longer suspected of crashes, and one that gave up gets all its
+     * attempts again.
+     */
     void resume(int slot, WorkerEntry entry, long now) {
         EntryBuilder next = nextVersion(entry, now);
         if (entry.paused()) {

@@ -26,17 +26,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The roster of an application's workers. It hands out each turn to one instance, and commits the result. At most one attempt
- * runs for a name at a time, even if the worker is terminated and enlisted again.
+ * The roster of an application's workers. It hands out each turn to one instance, and commits the result. At most one
+ * attempt runs for a name at a time, even if the worker is terminated and enlisted again.
  *
  * <p>A turn passes through {@link #exchange} twice:
  *
  * <ol>
  *   <li>{@link DueTurns#handOut} picks the worker, and {@link WorkerLifecycle#begin} gives its attempt a fencing token.
  *       The {@code TurnLoop} of the instance then runs that attempt.
- *   <li>{@link RunningAttempts#reconcile} drops a result with another token. It passes a valid result to {@link
- *       WorkerLifecycle}, or to {@link MessageResults} for a message. They store the deadline that the result carries.
- *       If the instance is lost before it reports a result, the turn is due again, and {@link CrashSuspicion}
+ *   <li>{@link RunningAttempts#reconcile} drops a result with another token. It passes a valid result to
+ *       {@link WorkerLifecycle}, or to {@link MessageResults} for a message. They store the deadline that the result
+ *       carries. If the instance is lost before it reports a result, the turn is due again, and {@link CrashSuspicion}
  *       counts the crash.
  * </ol>
  *
@@ -44,11 +44,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@link WorkerLifecycle} is the state machine of a worker. Read it first.
- *   <li>{@link CallHandler}, {@link RosterMail}, {@link ExchangeHandler} and {@link OutboxHandler} turn commands into its events.
+ *   <li>{@link CallHandler}, {@link RosterMail}, {@link ExchangeHandler} and {@link OutboxHandler} turn commands into
+ *       its events.
  *   <li>{@link EntryColumns} holds the workers, and {@link ChangeTracker} records what the store needs.
  * </ul>
  *
- * <p>A part that has replicated state must appear in {@link #extras} and {@link #of}, and usually in {@link #mergedWith}.
+ * <p>A part that has replicated state must appear in {@link #extras} and {@link #of}, and usually in
+ * {@link #mergedWith}.
  */
 public final class WorkerRoster extends Roster {
 
@@ -209,8 +211,8 @@ public final class WorkerRoster extends Roster {
     }
 
     /**
-     * Compares this replica with the store, and counts the changes that the store has as saved. Idempotent, and harmless if
-     * it arrives late.
+     * Compares this replica with the store, and counts the changes that the store has as saved. Idempotent, and
+     * harmless if it arrives late.
      *
      * @param known the {@linkplain SaveLog#storedMark stored mark} of this roster before the store was read
      * @param found the mark that the store had at some time in this epoch of the member list
@@ -269,8 +271,8 @@ public final class WorkerRoster extends Roster {
     }
 
     /**
-     * The workers that ended last and whose names contain the search text, the oldest first. A worker of exactly that name
-     * is also included while its end waits for a save.
+     * The workers that ended last and whose names contain the search text, the oldest first. A worker of exactly that
+     * name is also included while its end waits for a save.
      */
     public List<WorkerSnapshot> recentlyEnded(String search) {
         Predicate<String> matches = WorkerSelection.matching(search).selectsName();

@@ -10,8 +10,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of all parts of a {@link WorkerRoster}. It is sent to a new replica together with the {@link RosterSnapshot}.
- * A map travels as two arrays, first its keys and then its values.
+ * The state of all parts of a {@link WorkerRoster}. It is sent to a new replica together with the
+ * {@link RosterSnapshot}. A map travels as two arrays, first its keys and then its values.
  *
  * @param entries one for each slot
  * @param deferred the bits of {@link EntryColumns#deferred}

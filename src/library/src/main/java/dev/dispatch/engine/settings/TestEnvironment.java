@@ -18,7 +18,10 @@ public final class TestEnvironment {
     /** Spring Boot adds this source to the context of each test. */
     private static final String TEST_PROPERTIES = "Inlined Test Properties";
 
-    /** The sources that rank above the system properties, but do not come from the test. The first is a view of all others. */
+    /**
+     * The sources that rank above the system properties, but do not come from the test. The first is a view of all
+     * others.
+     */
     private static final Set<String> FOREIGN = Set.of("configurationProperties", "spring.application.json");
 
     private final MutablePropertySources sources;

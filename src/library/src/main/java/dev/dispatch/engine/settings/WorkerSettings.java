@@ -19,7 +19,8 @@ import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.unit.DataSize;
 
 /**
- * The settings of a kind, {@code dispatch.workers.<kind>.*}. They can differ between instances. Durations are capped at 100 years.
+ * The settings of a kind, {@code dispatch.workers.<kind>.*}. They can differ between instances. Durations are capped at
+ * 100 years.
  *
  * @param limit how many turns run at once at an instance
  * @param rate how many attempts begin in a second in the whole cluster

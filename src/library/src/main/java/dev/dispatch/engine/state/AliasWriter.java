@@ -12,8 +12,9 @@ import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.util.NameTransformer;
 
 /**
- * Writes a property under its aliases, too, after all other fields. In a rolling deploy or after a rollback, the version that knows only the old
- * name would otherwise begin again from null or 0. {@link FieldNameInspector} reads whichever name comes first.
+ * Writes a property under its aliases, too, after all other fields. In a rolling deploy or after a rollback, the
+ * version that knows only the old name would otherwise begin again from null or 0. {@link FieldNameInspector} reads
+ * whichever name comes first.
  */
 final class AliasWriter extends ValueSerializerModifier {
     @Override

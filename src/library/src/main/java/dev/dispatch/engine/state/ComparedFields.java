@@ -26,13 +26,17 @@ import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 
-/** Records which Java fields must survive a round trip through JSON, for each class that Jackson writes property by property. */
+/**
+ * Records which Java fields must survive a round trip through JSON, for each class that Jackson writes property by
+ * property.
+ */
 final class ComparedFields extends ValueSerializerModifier {
     /**
      * A field that the application has not excluded on purpose.
      *
      * @param accessor what Jackson writes for the field, if anything
-     * @param excludedInside the {@linkplain PropertyNames#normalize normalized} names that an annotation on the field excludes from its value
+     * @param excludedInside the {@linkplain PropertyNames#normalize normalized} names that an annotation on the field
+     *     excludes from its value
      */
     record ComparedField(
             Field field, String normalizedName, @Nullable AnnotatedMember accessor, Set<String> excludedInside) {}
@@ -54,8 +58,8 @@ final class ComparedFields extends ValueSerializerModifier {
     }
 
     /**
-     * Returns null if the class cannot be compared by its fields, because its module hides them, or because it has its own serializer
-     * and {@code equals}.
+     * Returns null if the class cannot be compared by its fields, because its module hides them, or because it has its
+     * own serializer and {@code equals}.
      */
     @Nullable
     List<ComparedField> of(Class<?> type) {

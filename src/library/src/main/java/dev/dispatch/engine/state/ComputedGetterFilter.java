@@ -17,7 +17,10 @@ import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 
-/** Omits what only a getter computes. In a stored message, such a value would become an unknown field when a deploy removes the getter. */
+/**
+ * Omits what only a getter computes. In a stored message, such a value would become an unknown field when a deploy
+ * removes the getter.
+ */
 final class ComputedGetterFilter extends ValueSerializerModifier {
     static ObjectMapper addTo(ObjectMapper mapper) {
         return mapper.rebuild()

@@ -13,8 +13,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A state that a person has edited in the console. It finds mistakes that a mapper would silently accept: a mistyped field or constant, or a
- * number that gets rounded.
+ * A state that a person has edited in the console. It finds mistakes that a mapper would silently accept: a mistyped
+ * field or constant, or a number that gets rounded.
  */
 final class EditedJson {
     private static final JsonMapper STRICT = JsonMapper.builder()

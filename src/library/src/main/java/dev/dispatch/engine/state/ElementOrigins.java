@@ -15,11 +15,11 @@ import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Finds the stored elements from which each element of a collection was read, in linear time. A set or a constructor may
- * have reordered, merged or dropped them.
+ * Finds the stored elements from which each element of a collection was read, in linear time. A set or a constructor
+ * may have reordered, merged or dropped them.
  *
- * <p>It compares <i>leaves</i>, which are single values with their paths. Only the leaves that both arrays have count. So
- * unknown fields, new fields and changed formats do not disturb it.
+ * <p>It compares <i>leaves</i>, which are single values with their paths. Only the leaves that both arrays have count.
+ * So unknown fields, new fields and changed formats do not disturb it.
  */
 final class ElementOrigins {
     private final JsonNode stored;
@@ -85,7 +85,10 @@ final class ElementOrigins {
         }
     }
 
-    /** Joins the leaves that both arrays have. With equal sizes, their counts must match too, because a getter may be stale. */
+    /**
+     * Joins the leaves that both arrays have. With equal sizes, their counts must match too, because a getter may be
+     * stale.
+     */
     private String fingerprint(List<String> leaves, boolean keepsSize) {
         return leaves.stream()
                 .filter(leaf -> keepsSize

@@ -59,7 +59,9 @@ final class ElementPairs {
         return null;
     }
 
-    /** Whether a result of {@link #idOf} can mean "no id yet": it is empty, 0, the nil UUID or a small negative number. */
+    /**
+     * Whether a result of {@link #idOf} can mean "no id yet": it is empty, 0, the nil UUID or a small negative number.
+     */
     static boolean isPlaceholder(String id) {
         return PLACEHOLDER.matcher(id).matches();
     }

@@ -24,7 +24,8 @@ import tools.jackson.databind.JsonNode;
  * <ol>
  *   <li>The same {@code id}. No later sign pairs different ids, unless the former one was a placeholder.
  *   <li>The element is unchanged, or nothing in its list has changed but the field {@code status}.
- *   <li>The same key, which is a unique field such as {@code sku}, {@code orderId} or {@code code}; see {@link #findKey}.
+ *   <li>The same key, which is a unique field such as {@code sku}, {@code orderId} or {@code code}; see
+ *       {@link #findKey}.
  *   <li>The same position, if a list keeps its size and no paired element has moved.
  *   <li>Otherwise the same unique text. That is weak, because a status can pass from one element to another. Counts and
  *       amounts do so even more often, and never show a move.
@@ -140,8 +141,8 @@ final class ElementSuccessors {
     }
 
     /**
-     * A text such as an owner can pass to a new element. So a pair is disputed if it contradicts the named key, or
-     * if the element moves and gives up an id 0 that may be real.
+     * A text such as an owner can pass to a new element. So a pair is disputed if it contradicts the named key, or if
+     * the element moves and gives up an id 0 that may be real.
      */
     private void pairByKey(UniqueField key, UniqueField namedKey) {
         // A status or a single count is often equal by chance
@@ -163,7 +164,9 @@ final class ElementSuccessors {
         }
     }
 
-    /** The rival is the former element that had the named key of the next one. It loses only if it keeps fewer values. */
+    /**
+     * The rival is the former element that had the named key of the next one. It loses only if it keeps fewer values.
+     */
     private boolean contradicts(UniqueField namedKey, int former, int index, int rival) {
         return rival != former
                 && has(known.get(former), namedKey)
@@ -172,8 +175,8 @@ final class ElementSuccessors {
     }
 
     /**
-     * Prefers {@code sku}, then a text that shows that no element has moved, and then the first field that may be a key.
-     * So the shifts of a week are known by their days, even if they swap their {@code nurseId}.
+     * Prefers {@code sku}, then a text that shows that no element has moved, and then the first field that may be a
+     * key. So the shifts of a week are known by their days, even if they swap their {@code nurseId}.
      */
     private @Nullable UniqueField findKey(List<UniqueField> fields) {
         return Stream.<Predicate<UniqueField>>of(

@@ -19,8 +19,9 @@ import tools.jackson.databind.ser.jdk.NumberSerializer;
 import tools.jackson.databind.ser.std.StdScalarSerializer;
 
 /**
- * Tells a {@code BigDecimal} from a {@code Double} where the declared type does not, as in {@code Map<String, Object>}. A number is a
- * {@code Double} only if Java writes a double that way. A {@code BigDecimal} that looks like another type gets the exponent 0: 10.5E0.
+ * Tells a {@code BigDecimal} from a {@code Double} where the declared type does not, as in {@code Map<String, Object>}.
+ * A number is a {@code Double} only if Java writes a double that way. A {@code BigDecimal} that looks like another type
+ * gets the exponent 0: 10.5E0.
  */
 final class ExactDecimals extends ValueSerializerModifier {
     private final JavaType state;

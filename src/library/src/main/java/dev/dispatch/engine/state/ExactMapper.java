@@ -26,7 +26,9 @@ import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
-/** Derives a mapper that loses nothing from the application's mapper. It still reads whatever that mapper has written. */
+/**
+ * Derives a mapper that loses nothing from the application's mapper. It still reads whatever that mapper has written.
+ */
 final class ExactMapper {
     static final JsonInclude.Value ALWAYS =
             JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS);
@@ -34,8 +36,9 @@ final class ExactMapper {
     private ExactMapper() {}
 
     /**
-     * With {@code readsDefaults}, the mapper reads an unknown constant or a null primitive as a default, if the application
-     * has asked for that. This suits a state, which keeps the stored value. A message is handled only once, so it waits.
+     * With {@code readsDefaults}, the mapper reads an unknown constant or a null primitive as a default, if the
+     * application has asked for that. This suits a state, which keeps the stored value. A message is handled only once,
+     * so it waits.
      */
     static ObjectMapper from(
             ObjectMapper application,

@@ -6,7 +6,10 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import tools.jackson.core.io.NumberOutput;
 
-/** Decides whether a number has the amount of the text from which it was read. So a long holds 12.00, and a double holds 12.99. */
+/**
+ * Decides whether a number has the amount of the text from which it was read. So a long holds 12.00, and a double holds
+ * 12.99.
+ */
 final class ExactNumbers {
     /** A double holds every number with this many digits. */
     private static final int DOUBLE_DIGITS = 15;

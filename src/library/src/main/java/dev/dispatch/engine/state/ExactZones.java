@@ -33,8 +33,8 @@ import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.ser.std.StdScalarSerializer;
 
 /**
- * Keeps the zone of a {@code ZonedDateTime} and the offset of an {@code OffsetDateTime}, unless the application has given them a format.
- * Jackson's own features for this would also change how those formats are written and read.
+ * Keeps the zone of a {@code ZonedDateTime} and the offset of an {@code OffsetDateTime}, unless the application has
+ * given them a format. Jackson's own features for this would also change how those formats are written and read.
  */
 final class ExactZones {
     private ExactZones() {}
@@ -69,7 +69,10 @@ final class ExactZones {
         }
     }
 
-    /** The zone of a text without one. A mapper with a time zone writes only the offset of that zone, and means the zone. */
+    /**
+     * The zone of a text without one. A mapper with a time zone writes only the offset of that zone, and means the
+     * zone.
+     */
     private static ZoneId impliedZone(ZonedDateTime time, DatabindContext context) {
         ZoneId zone = context.getTimeZone().toZoneId().normalized();
         return context.isEnabled(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)

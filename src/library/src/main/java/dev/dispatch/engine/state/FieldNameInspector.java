@@ -29,11 +29,14 @@ import tools.jackson.databind.introspect.ClassIntrospector;
 import tools.jackson.databind.util.NameTransformer;
 import tools.jackson.databind.util.TokenBuffer;
 
-/** Looks at the names in a JSON object before its class reads it: drops stale aliases, and reports to {@link ReadReport}. */
+/**
+ * Looks at the names in a JSON object before its class reads it: drops stale aliases, and reports to
+ * {@link ReadReport}.
+ */
 final class FieldNameInspector extends ValueDeserializerModifier {
     /**
-     * If false, only classes with aliases, an any-setter or unwrapped values are checked. Jackson itself reports the unknown fields of
-     * other classes.
+     * If false, only classes with aliases, an any-setter or unwrapped values are checked. Jackson itself reports the
+     * unknown fields of other classes.
      */
     private final boolean checksEveryClass;
 
@@ -89,8 +92,8 @@ final class FieldNameInspector extends ValueDeserializerModifier {
     }
 
     /**
-     * Returns how an unwrapped property renames its fields. Deserializers expose that only since Jackson 3.1, which Spring Boot 4.0.0
-     * lacks.
+     * Returns how an unwrapped property renames its fields. Deserializers expose that only since Jackson 3.1, which
+     * Spring Boot 4.0.0 lacks.
      */
     private static @Nullable NameTransformer unwrapper(DeserializationConfig config, BeanPropertyDefinition property) {
         AnnotatedMember member = property.getPrimaryMember();
@@ -158,7 +161,9 @@ final class FieldNameInspector extends ValueDeserializerModifier {
         /** Further names that are known: those of unwrapped values, and those that the owner's property ignores. */
         private final Set<String> otherNames;
 
-        /** Jackson tells no handler about unknown fields if a record has unwrapped values, or if its constructor throws. */
+        /**
+         * Jackson tells no handler about unknown fields if a record has unwrapped values, or if its constructor throws.
+         */
         private final boolean reportsUnknown;
 
         InspectingDeserializer(

@@ -4,7 +4,10 @@ import java.lang.annotation.Annotation;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Recognizes the classes of Jackson 2 by their names. Jackson 3 shares only {@code com.fasterxml.jackson.annotation} with it. */
+/**
+ * Recognizes the classes of Jackson 2 by their names. Jackson 3 shares only {@code com.fasterxml.jackson.annotation}
+ * with it.
+ */
 final class Jackson2 {
     private static final String DATABIND = "com.fasterxml.jackson.databind.";
 

@@ -9,11 +9,14 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 
 /**
- * Reads and writes JSON with striped buffers. By default, all threads contend for Jackson's single pool of buffers. We cannot
- * replace that pool, because our mappers derive from the application's mapper.
+ * Reads and writes JSON with striped buffers. By default, all threads contend for Jackson's single pool of buffers. We
+ * cannot replace that pool, because our mappers derive from the application's mapper.
  */
 final class JsonBuffers {
-    /** Threads may share a recycler, because it hands out each buffer atomically. A {@link ThreadLocal} would allocate buffers for each virtual thread. */
+    /**
+     * Threads may share a recycler, because it hands out each buffer atomically. A {@link ThreadLocal} would allocate
+     * buffers for each virtual thread.
+     */
     private static final BufferRecycler[] RECYCLERS = Stream.generate(BufferRecycler::new)
             .limit(4L * Runtime.getRuntime().availableProcessors())
             .toArray(BufferRecycler[]::new);

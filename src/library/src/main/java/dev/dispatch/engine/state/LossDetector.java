@@ -38,8 +38,9 @@ import tools.jackson.databind.type.ArrayType;
 import tools.jackson.databind.type.CollectionType;
 
 /**
- * Tells {@link ReadReport} when Jackson changes a stored value to fit its type, such as 12.99 to fit a long. It checks each value while
- * that value is parsed. The application's own deserializers are not checked, so they can convert values on purpose.
+ * Tells {@link ReadReport} when Jackson changes a stored value to fit its type, such as 12.99 to fit a long. It checks
+ * each value while that value is parsed. The application's own deserializers are not checked, so they can convert
+ * values on purpose.
  */
 final class LossDetector extends ValueDeserializerModifier {
     interface Rule {

@@ -14,8 +14,9 @@ import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.cfg.MapperConfig;
 
 /**
- * Finds the fields of a class that Jackson reads but does not write, or writes but does not read. The latter are findings
- * only in two common cases, because a constructor may compute such a field: a {@code boolean isPaid}, and a final collection.
+ * Finds the fields of a class that Jackson reads but does not write, or writes but does not read. The latter are
+ * findings only in two common cases, because a constructor may compute such a field: a {@code boolean isPaid}, and a
+ * final collection.
  *
  * @param hasArguments whether Jackson passes values to a constructor or a builder
  */

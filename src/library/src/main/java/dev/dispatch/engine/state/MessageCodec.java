@@ -18,7 +18,10 @@ import tools.jackson.databind.deser.impl.MethodProperty;
 import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Writes the messages of a kind as JSON, as exactly as {@link StateCodec} writes states. The name of the type travels beside the JSON. Thread-safe. */
+/**
+ * Writes the messages of a kind as JSON, as exactly as {@link StateCodec} writes states. The name of the type travels
+ * beside the JSON. Thread-safe.
+ */
 public final class MessageCodec {
     private final Map<Class<?>, String> names = new HashMap<>();
     private final List<JavaType> types = new ArrayList<>();
@@ -55,7 +58,10 @@ public final class MessageCodec {
         return types;
     }
 
-    /** Returns the name of a message's type. Throws an {@link IllegalArgumentException} if the kind does not receive that type. */
+    /**
+     * Returns the name of a message's type. Throws an {@link IllegalArgumentException} if the kind does not receive
+     * that type.
+     */
     public String typeOf(Object message) {
         Class<?> type = message instanceof Enum<?> constant ? constant.getDeclaringClass() : message.getClass();
         String name = names.get(type);
@@ -66,16 +72,21 @@ public final class MessageCodec {
         return name;
     }
 
-    /** Throws an {@link IllegalArgumentException} if the kind does not receive the message, or if the message would not come back as it is. */
+    /**
+     * Throws an {@link IllegalArgumentException} if the kind does not receive the message, or if the message would not
+     * come back as it is.
+     */
     public byte[] write(Object message) {
         return codecOf(typeOf(message)).writeWithoutComputed(message);
     }
 
     /**
-     * Reads a whole message. A state keeps its unknown fields for a later turn, but a message is handled only once. So an unknown field is an error.
+     * Reads a whole message. A state keeps its unknown fields for a later turn, but a message is handled only once. So
+     * an unknown field is an error.
      *
      * @throws IllegalStateException if this version of the application does not know the type, a field or a value
-     * @throws IllegalArgumentException if a constructor or a setter refuses the message, and nothing shows that another version has written it
+     * @throws IllegalArgumentException if a constructor or a setter refuses the message, and nothing shows that another
+     *     version has written it
      */
     public Object read(String type, byte[] json) {
         StateCodec<Object> codec = codecOf(type);
@@ -98,7 +109,10 @@ public final class MessageCodec {
         return message.state();
     }
 
-    /** Whether a constructor or a setter has thrown. A deserializer or the factory method of an enum throws for an unknown value instead. */
+    /**
+     * Whether a constructor or a setter has thrown. A deserializer or the factory method of an enum throws for an
+     * unknown value instead.
+     */
     private static boolean isRefusal(DatabindException failure) {
         if (failure instanceof ValueInstantiationException creation) {
             return !creation.getType().isEnumType();

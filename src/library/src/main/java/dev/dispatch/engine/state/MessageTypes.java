@@ -10,15 +10,18 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Finds and names the classes of a kind's messages. The names are stored. So a name is the simple name of the class, which survives a move to
- * another package. A renamed class keeps its old name by {@link JsonTypeName}.
+ * Finds and names the classes of a kind's messages. The names are stored. So a name is the simple name of the class,
+ * which survives a move to another package. A renamed class keeps its old name by {@link JsonTypeName}.
  */
 final class MessageTypes {
     private static final Pattern NAME = Pattern.compile("[^\\p{Cc}\\p{Cs}]{1,200}");
 
     private MessageTypes() {}
 
-    /** Returns the concrete classes of a hierarchy, sorted by name. Throws an {@link IllegalArgumentException} with the remedy. */
+    /**
+     * Returns the concrete classes of a hierarchy, sorted by name. Throws an {@link IllegalArgumentException} with the
+     * remedy.
+     */
     static Map<String, Class<?>> byName(Class<?> root) {
         Map<String, Class<?>> found = new TreeMap<>();
         collect(root, found);

@@ -14,7 +14,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 
-/** The unknown fields, aliases, defaults, naming mismatches and lost values that one read of a state has found, at any depth. */
+/**
+ * The unknown fields, aliases, defaults, naming mismatches and lost values that one read of a state has found, at any
+ * depth.
+ */
 final class ReadReport {
     /** An attribute of Jackson's context would cost a copy of the reader and of its configuration for each read. */
     private static final ThreadLocal<@Nullable ReadReport> CURRENT = new ThreadLocal<>();

@@ -14,8 +14,8 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 
 /**
- * Says what to change in a class that Jackson cannot keep. The warnings at the start and the refusals of values give the
- * same advice.
+ * Says what to change in a class that Jackson cannot keep. The warnings at the start and the refusals of values give
+ * the same advice.
  */
 final class Remedies {
     private static final Pattern FLAG = Pattern.compile("is\\p{Lu}.*");

@@ -22,8 +22,8 @@ import org.springframework.util.ReflectionUtils;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Compares a state with the copy that was read from its JSON, field by field. It trusts {@code equals} only for values that Jackson writes
- * as a whole, because a class may have none, or one that compares only ids.
+ * Compares a state with the copy that was read from its JSON, field by field. It trusts {@code equals} only for values
+ * that Jackson writes as a whole, because a class may have none, or one that compares only ids.
  */
 final class RoundTripCheck {
     private final ComparedFields fields;
@@ -41,7 +41,10 @@ final class RoundTripCheck {
     }
 
     private final class Walk {
-        /** The objects that were or are being compared, with their copies. This ends the cycles that {@code @JsonIdentityInfo} allows. */
+        /**
+         * The objects that were or are being compared, with their copies. This ends the cycles that
+         * {@code @JsonIdentityInfo} allows.
+         */
         private @Nullable IdentityHashMap<Object, Object> visited;
 
         @Nullable
@@ -89,8 +92,8 @@ final class RoundTripCheck {
         }
 
         /**
-         * Compares values by their JSON if their fields are hidden and they have no {@code equals}, such as {@code AtomicLong} and {@code
-         * Pattern}.
+         * Compares values by their JSON if their fields are hidden and they have no {@code equals}, such as
+         * {@code AtomicLong} and {@code Pattern}.
          */
         private boolean hasSameJson(Object value, Object copy) {
             Class<?> type = value.getClass();
@@ -175,7 +178,10 @@ final class RoundTripCheck {
             return null;
         }
 
-        /** Returns the copies in the order of the elements. An element without an equal copy is paired with a copy that is left over. */
+        /**
+         * Returns the copies in the order of the elements. An element without an equal copy is paired with a copy that
+         * is left over.
+         */
         private List<@Nullable Object> counterparts(
                 Collection<?> elements, Collection<?> others, Set<String> excluded) {
             List<@Nullable Object> copies = new ArrayList<>(others);

@@ -27,8 +27,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.NullNode;
 
 /**
- * The changes of a value that are not refused, because they are harmless or the application has asked for them. {@link ExactMapper} never
- * truncates a time or changes a scale, so only a format or serializer of the application does.
+ * The changes of a value that are not refused, because they are harmless or the application has asked for them.
+ * {@link ExactMapper} never truncates a time or changes a scale, so only a format or serializer of the application
+ * does.
  */
 @SuppressWarnings("JavaUtilDate") // states may have them
 final class RoundTripTolerance {

@@ -23,8 +23,8 @@ import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.ValueInstantiationException;
 
 /**
- * Writes the states of a kind as JSON. A state comes back equal, or writing it fails. A stored value is read exactly, or reading it fails.
- * Fields that only another version of the application knows stay as they are. Thread-safe.
+ * Writes the states of a kind as JSON. A state comes back equal, or writing it fails. A stored value is read exactly,
+ * or reading it fails. Fields that only another version of the application knows stay as they are. Thread-safe.
  *
  * <p>Stored states and users' SQL depend on the field names of the application's mapper. But a mapper that suits a REST
  * API may round, drop zones or omit empty values. So the codec overrides such settings, and reads each state back to
@@ -91,7 +91,9 @@ public final class StateCodec<S> {
                 .readerFor(type);
     }
 
-    /** Throws an {@link IllegalStateException} if the JSON does not fit the type, or spells its fields in another way. */
+    /**
+     * Throws an {@link IllegalStateException} if the JSON does not fit the type, or spells its fields in another way.
+     */
     public Decoded<S> read(byte[] json) {
         ReadReport report = new ReadReport();
         S state;
@@ -114,8 +116,8 @@ public final class StateCodec<S> {
     }
 
     /**
-     * Reads JSON that a person has edited. Throws an {@link IllegalArgumentException} if it does not fit the type, or if
-     * a part of it would be lost.
+     * Reads JSON that a person has edited. Throws an {@link IllegalArgumentException} if it does not fit the type, or
+     * if a part of it would be lost.
      */
     public Decoded<S> readEdited(byte[] json, byte[] before) {
         EditedJson edit = new EditedJson(json);
@@ -132,7 +134,9 @@ public final class StateCodec<S> {
         return edited;
     }
 
-    /** Returns the line with which {@link #read} refuses a state of another naming strategy, or null for any other JSON. */
+    /**
+     * Returns the line with which {@link #read} refuses a state of another naming strategy, or null for any other JSON.
+     */
     public @Nullable String namingMismatch(byte[] json) {
         String namingMismatch = inspect(json).namingMismatch();
         return namingMismatch == null ? null : cannotRead(namingMismatch);
@@ -160,7 +164,10 @@ public final class StateCodec<S> {
         return report;
     }
 
-    /** Returns the names of the fields that the JSON had, at any depth, and that only another version of the application knows. */
+    /**
+     * Returns the names of the fields that the JSON had, at any depth, and that only another version of the application
+     * knows.
+     */
     List<String> unknownFields(Decoded<S> decoded) {
         if (!decoded.report.hasUnknown()) {
             return List.of();
@@ -171,7 +178,9 @@ public final class StateCodec<S> {
                 .toList();
     }
 
-    /** Whether the JSON has this state, perhaps with the elements of a set in another order. False if it cannot be read. */
+    /**
+     * Whether the JSON has this state, perhaps with the elements of a set in another order. False if it cannot be read.
+     */
     public boolean isEqual(S state, byte[] json) {
         try {
             S other = read(json).state();

@@ -11,11 +11,11 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Warns at the start about types of states and messages that will fail later. {@link StateCodec} checks each value, so it
- * finds such a fault only in the turn that first sets the field, after the side effects of that turn.
+ * Warns at the start about types of states and messages that will fail later. {@link StateCodec} checks each value, so
+ * it finds such a fault only in the turn that first sets the field, after the side effects of that turn.
  *
- * <p>The check never refuses a type, because the application may never store such a value. It logs each finding
- * once, also if kinds share a type. Thread-safe.
+ * <p>The check never refuses a type, because the application may never store such a value. It logs each finding once,
+ * also if kinds share a type. Thread-safe.
  *
  * <p>The check skips the subtypes of a polymorphic type. It would have to initialize their enums, which may need
  * something that the application sets later. A class whose initialization has failed once stays unusable.

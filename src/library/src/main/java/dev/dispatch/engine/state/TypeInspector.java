@@ -209,7 +209,9 @@ final class TypeInspector {
         }
     }
 
-    /** Ignores containers, because a getter may return an {@code Optional} or another collection than its setter takes. */
+    /**
+     * Ignores containers, because a getter may return an {@code Optional} or another collection than its setter takes.
+     */
     private static JavaType innermost(JavaType type) {
         return hasContent(type) ? innermost(type.getContentType()) : type;
     }

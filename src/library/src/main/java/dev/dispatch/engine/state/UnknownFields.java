@@ -17,8 +17,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Carries over to the next state what only another version of the application knows: its fields, and the values that
- * this version reads as a default. It walks three trees together:
- * <i>stored</i> is the former JSON, <i>known</i> is the former state as this version writes it, and <i>next</i> is the new state.
+ * this version reads as a default. It walks three trees together: <i>stored</i> is the former JSON, <i>known</i> is the
+ * former state as this version writes it, and <i>next</i> is the new state.
  */
 final class UnknownFields {
     private final JsonTrees trees;
@@ -77,7 +77,9 @@ final class UnknownFields {
         }
     }
 
-    /** Restores the keys that were read as a default. Of several such keys, the map has seen only the last one's value. */
+    /**
+     * Restores the keys that were read as a default. Of several such keys, the map has seen only the last one's value.
+     */
     private void carryOverInMap(JsonNode stored, JsonNode known, ObjectNode next) {
         Map<String, List<String>> storedKeys = new HashMap<>();
         for (String key : stored.propertyNames()) {

@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text in the column {@code attempts}. It has up to three optional lines, for manual runs, crashes and the running attempt, and then
- * the history. They share this column so that an upgrade need not alter the table; see {@link WorkerColumn} on H2.
+ * The text in the column {@code attempts}. It has up to three optional lines, for manual runs, crashes and the running
+ * attempt, and then the history. They share this column so that an upgrade need not alter the table; see
+ * {@link WorkerColumn} on H2.
  */
 record AttemptsColumn(
         ManualRuns runs,

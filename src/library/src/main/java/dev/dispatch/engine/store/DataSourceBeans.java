@@ -42,9 +42,9 @@ final class DataSourceBeans {
     }
 
     /**
-     * Makes Flyway, Liquibase and {@code schema.sql} run now, even with lazy initialization. They must come first, because Flyway
-     * refuses a schema that already has tables. Asking for the {@code JdbcTemplate} beans is enough, because Spring Boot makes
-     * these depend on the migrations.
+     * Makes Flyway, Liquibase and {@code schema.sql} run now, even with lazy initialization. They must come first,
+     * because Flyway refuses a schema that already has tables. Asking for the {@code JdbcTemplate} beans is enough,
+     * because Spring Boot makes these depend on the migrations.
      */
     static void awaitMigrations(ListableBeanFactory application) {
         application.getBeansOfType(JdbcOperations.class, false, true);

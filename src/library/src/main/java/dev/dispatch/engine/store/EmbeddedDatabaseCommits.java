@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs each {@link SaveTransaction}, and makes up for what embedded databases lack: fair locks in SQLite, and durable commits in H2. Not
- * thread-safe.
+ * Runs each {@link SaveTransaction}, and makes up for what embedded databases lack: fair locks in SQLite, and durable
+ * commits in H2. Not thread-safe.
  */
 final class EmbeddedDatabaseCommits {
     private static final Duration MAX_PAUSE = Duration.ofMillis(100);
@@ -36,7 +36,10 @@ final class EmbeddedDatabaseCommits {
         return outcome;
     }
 
-    /** Writers of SQLite poll for its lock. Saves leave the file free for a fifth of the time, or heartbeats and the application would starve. */
+    /**
+     * Writers of SQLite poll for its lock. Saves leave the file free for a fifth of the time, or heartbeats and the
+     * application would starve.
+     */
     private Outcome runAfterPause(SaveTransaction commit) {
         while (pausedUntil - System.nanoTime() > 0) {
             LockSupport.parkNanos(pausedUntil - System.nanoTime());

@@ -17,7 +17,10 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** Deletes the rows of finished and terminated workers when their retention is over, kind by kind. Not thread-safe. */
 final class EndedWorkerCleanup implements FencedTable.Cleanup {
-    /** How many ended workers of a kind are kept. Those that ended within {@link StoreTable#ENDS_MILLIS} are kept in any case. */
+    /**
+     * How many ended workers of a kind are kept. Those that ended within {@link StoreTable#ENDS_MILLIS} are kept in any
+     * case.
+     */
     static final int MAX_KEPT = 1_000_000;
 
     /** Counting this many entries of the index costs about as much as deleting one row. */

@@ -7,7 +7,10 @@ import dev.dispatch.grid.sql.StoreException;
 import java.sql.SQLException;
 import java.util.Optional;
 
-/** Makes PostgreSQL fail a stale save by itself. So the commit can travel with the statements, and a save takes one round trip. */
+/**
+ * Makes PostgreSQL fail a stale save by itself. So the commit can travel with the statements, and a save takes one
+ * round trip.
+ */
 final class Fence {
     static final String STALE_MARK = "Dispatch refuses a save with a stale mark";
     static final String STALE_EPOCH = "Dispatch refuses a save with a stale epoch";
@@ -16,7 +19,10 @@ final class Fence {
 
     private Fence() {}
 
-    /** Returns a SELECT that fails unless the number is as expected. Plain SQL cannot raise an error, so it reads an unknown setting named after the reason. */
+    /**
+     * Returns a SELECT that fails unless the number is as expected. Plain SQL cannot raise an error, so it reads an
+     * unknown setting named after the reason.
+     */
     static String select(String number, String expected, String reason) {
         return "SELECT CASE WHEN %1$s = %2$s THEN %1$s ELSE current_setting('%3$s')::int8 END"
                 .formatted(number, expected, reason);

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The rows of the instances, their reported views, and each cluster's member list. No transaction outlasts a round trip, so an instance that is
- * cut off holds no lock. Every method can throw a {@link StoreException}. Not thread-safe.
+ * The rows of the instances, their reported views, and each cluster's member list. No transaction outlasts a round
+ * trip, so an instance that is cut off holds no lock. Every method can throw a {@link StoreException}. Not thread-safe.
  */
 public class InstanceTable {
 
@@ -49,7 +49,8 @@ public class InstanceTable {
     /**
      * Who an instance is.
      *
-     * @param pidNamespace within which {@code pid} is valid on the host, such as a container; empty if the system has none
+     * @param pidNamespace within which {@code pid} is valid on the host, such as a container; empty if the system has
+     *     none
      */
     public record Identity(
             UUID process, String cluster, Set<String> kinds, String host, String pidNamespace, long pid) {}
@@ -207,8 +208,8 @@ public class InstanceTable {
     }
 
     /**
-     * Replaces the member list of a cluster if it still has this epoch. The list is in the column {@code voters}, which older versions
-     * read too. So older instances wait while this version runs.
+     * Replaces the member list of a cluster if it still has this epoch. The list is in the column {@code voters}, which
+     * older versions read too. So older instances wait while this version runs.
      */
     public void compareAndSet(String cluster, long epoch, MemberList next) {
         var unused = query(jdbc -> jdbc.update(

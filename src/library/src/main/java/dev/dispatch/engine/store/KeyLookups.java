@@ -13,7 +13,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up idempotency keys for turns. The lookups that arrive during one query share the next query, so all turns need one connection. */
+/**
+ * Looks up idempotency keys for turns. The lookups that arrive during one query share the next query, so all turns need
+ * one connection.
+ */
 final class KeyLookups implements StoredKeys {
 
     /** For one query, so that a retry fits into the wait of a turn. */

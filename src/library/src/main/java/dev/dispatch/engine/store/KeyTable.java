@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The rows of {@code dispatch_keys}. A row is found by a digest of the name and the key. So keys compare exactly in each database, and
- * a long key fits into an index of MySQL.
+ * The rows of {@code dispatch_keys}. A row is found by a digest of the name and the key. So keys compare exactly in
+ * each database, and a long key fits into an index of MySQL.
  *
  * <p>A week of idempotency keys would fill the heap, so a roster keeps a key only until this table has it.
  */

@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * Runs queries for other threads, one at a time. So they need only one connection, never join the transaction or tenant of a caller, and
- * are never interrupted, which would close the file of H2. Thread-safe.
+ * Runs queries for other threads, one at a time. So they need only one connection, never join the transaction or tenant
+ * of a caller, and are never interrupted, which would close the file of H2. Thread-safe.
  */
 final class LookupThread {
 

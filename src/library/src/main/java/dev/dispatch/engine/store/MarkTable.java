@@ -43,7 +43,10 @@ final class MarkTable {
     private static final String MOVE_ONE = "WITH moved AS (%s RETURNING 1) %s FROM moved"
             .formatted(UPDATE, Fence.select("count(*)", "1", Fence.STALE_MARK));
 
-    /** The compare-and-set of one mark. The two marks differ, or MySQL with {@code useAffectedRows} would not count the row. */
+    /**
+     * The compare-and-set of one mark. The two marks differ, or MySQL with {@code useAffectedRows} would not count the
+     * row.
+     */
     record Move(String kind, int roster, Mark from, Mark to) {
         private @Nullable Object[] values() {
             return new @Nullable Object[] {kind, roster, from.number(), from.hash(), to.number(), to.hash()};
@@ -76,7 +79,8 @@ final class MarkTable {
     }
 
     /**
-     * Moves the marks that are as expected, and locks them until the transaction ends. On PostgreSQL, any other mark fails at the {@link Fence}.
+     * Moves the marks that are as expected, and locks them until the transaction ends. On PostgreSQL, any other mark
+     * fails at the {@link Fence}.
      *
      * @param moves in the order of the primary key, which keeps two instances from a deadlock
      * @param moved is told how many marks each statement has moved

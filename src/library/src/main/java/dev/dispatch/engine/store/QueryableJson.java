@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Rewrites JSON so that PostgreSQL's {@code jsonb} accepts it. U+0000 and unpaired surrogates become U+FFFD. Numbers beyond {@code numeric}
- * become strings, as do words such as NaN.
+ * Rewrites JSON so that PostgreSQL's {@code jsonb} accepts it. U+0000 and unpaired surrogates become U+FFFD. Numbers
+ * beyond {@code numeric} become strings, as do words such as NaN.
  *
  * <p>The result is part of the store's format: a load compares it with a stored one.
  */

@@ -16,9 +16,9 @@ import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
- * Reads the rows of rosters from a table, by keyset pagination. Rows and bytes bound each page, although nobody knows the size of the next
- * rows. So a query returns the size of each row, but its content only if that is small enough. If a row is too large, the query runs again for
- * fewer rows.
+ * Reads the rows of rosters from a table, by keyset pagination. Rows and bytes bound each page, although nobody knows
+ * the size of the next rows. So a query returns the size of each row, but its content only if that is small enough. If
+ * a row is too large, the query runs again for fewer rows.
  *
  * @param key the column that orders the rows of a roster
  * @param beforeKeys sorts before all values of that column
@@ -42,9 +42,11 @@ record RosterPages(String table, String key, Object beforeKeys) {
     }
 
     /**
-     * Passes on each row of these rosters once. If a page ends in another roster, the next page skips to the next wanted one.
+     * Passes on each row of these rosters once. If a page ends in another roster, the next page skips to the next
+     * wanted one.
      *
-     * @param columns include the key, and the size of the row as {@code bytes}. They leave out content that is larger than {@code :bytes}
+     * @param columns include the key, and the size of the row as {@code bytes}. They leave out content that is larger
+     *     than {@code :bytes}
      * @param afterPage gets the rosters that a page has completed, perhaps none. It may use the database
      */
     <T> void read(
@@ -85,7 +87,10 @@ record RosterPages(String table, String key, Object beforeKeys) {
         }
     }
 
-    /** Adds up the heap for the rows of a roster, with the padding of their arrays. One statement for a large roster might time out in each try. */
+    /**
+     * Adds up the heap for the rows of a roster, with the padding of their arrays. One statement for a large roster
+     * might time out in each try.
+     */
     long sum(Database database, RosterId roster, String bytes, String arrayLength) {
         LongAdder sum = new LongAdder();
         String columns = "kind, roster, %s, %s AS bytes, %s AS array_bytes".formatted(key, bytes, arrayLength);

@@ -65,7 +65,10 @@ record RowChange(WorkerId worker, Statement statement, long bytes, Supplier<@Nul
         }
     }
 
-    /** For a full checkpoint, this reads what the store has. That needs no lock: if another save follows the read, the mark is stale. */
+    /**
+     * For a full checkpoint, this reads what the store has. That needs no lock: if another save follows the read, the
+     * mark is stale.
+     */
     static List<RowChange> of(Database database, RosterId roster, RosterCheckpoint checkpoint, long now) {
         List<RowChange> changes = new ArrayList<>(ofWorkers(database, roster, checkpoint, now));
         for (RemovedMessage message : removals(database, roster, checkpoint)) {

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transaction of one {@link FencedTable#commit}. It moves the marks, writes the rows, and checks the epoch. The epoch comes last, so a long
- * save does not delay a change of the member list.
+ * The transaction of one {@link FencedTable#commit}. It moves the marks, writes the rows, and checks the epoch. The
+ * epoch comes last, so a long save does not delay a change of the member list.
  *
  * <p>The database ends a save that is idle for 3 s. Otherwise the locks of a frozen owner would block the takeover.
  */

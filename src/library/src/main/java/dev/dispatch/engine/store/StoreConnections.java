@@ -12,8 +12,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ways in which an instance reaches its store. They use separate connections, so that a long save delays neither a heartbeat nor a
- * lookup. None of them connects before it is used.
+ * The ways in which an instance reaches its store. They use separate connections, so that a long save delays neither a
+ * heartbeat nor a lookup. None of them connects before it is used.
  *
  * @param saves loads and saves rosters, and reads the outbox
  * @param heartbeats serves the {@link InstanceTable}, with a short timeout. The {@link PauseTable} uses this open

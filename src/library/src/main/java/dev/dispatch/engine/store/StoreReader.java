@@ -18,7 +18,10 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
-/** Looks up what only the store knows: ended workers, the bodies of dead letters, and the backlog of the outbox. Thread-safe. */
+/**
+ * Looks up what only the store knows: ended workers, the bodies of dead letters, and the backlog of the outbox.
+ * Thread-safe.
+ */
 public final class StoreReader {
 
     private final Database database;
@@ -54,7 +57,8 @@ public final class StoreReader {
     }
 
     /**
-     * A page of the workers that have ended at or after {@code since}, latest first. Only the first 10,000 matches are counted and listed.
+     * A page of the workers that have ended at or after {@code since}, latest first. Only the first 10,000 matches are
+     * counted and listed.
      *
      * @param search part of the name, case-insensitive; empty for all
      * @param page from 0
@@ -76,14 +80,19 @@ public final class StoreReader {
         return messages.isEmpty() ? Map.of() : lookUp(lookups, () -> MessageTable.findBodies(database, messages));
     }
 
-    /** By roster, the ids of the dead letters whose JSON contains a text in any case. Fails as {@link #findEnded} does. */
+    /**
+     * By roster, the ids of the dead letters whose JSON contains a text in any case. Fails as {@link #findEnded} does.
+     */
     public Map<Integer, Set<UUID>> searchDeadLetters(String kind, String text) {
         return text.contains("\0")
                 ? Map.of()
                 : lookUp(lookups, () -> MessageTable.searchDeadLetters(database, kind, text));
     }
 
-    /** It uses the thread of the console's lookups. Keys and single ends have other threads, so no call waits for a scan. */
+    /**
+     * It uses the thread of the console's lookups. Keys and single ends have other threads, so no call waits for a
+     * scan.
+     */
     DeadRowScanner deadRowScanner() {
         return new DeadRowScanner(database, lookups::execute, System::nanoTime);
     }

@@ -18,29 +18,31 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The columns of {@code dispatch_workers}. Each constant is named after its column, and says which value is written. {@link #read} builds a
- * worker from the columns again. Statements that read or write whole rows take their columns from here.
+ * The columns of {@code dispatch_workers}. Each constant is named after its column, and says which value is written.
+ * {@link #read} builds a worker from the columns again. Statements that read or write whole rows take their columns
+ * from here.
  *
  * <p>To add a column:
  *
  * <ol>
  *   <li>Add a constant here, and use it in {@link #read}. The value itself belongs in {@link WorkerEntry}.
- *   <li>Add a script to each folder of {@code dispatch/db/workers}, with the same name and the next number of that folder. A
- *       script can run twice, so write {@code ADD COLUMN IF NOT EXISTS} for PostgreSQL. For SQLite, MySQL and MariaDB, add one
- *       column a statement, and Dispatch ignores a duplicate. For H2, see below. The column must be nullable or
- *       have a default, because the previous version does not write it. Released scripts never change.
+ *   <li>Add a script to each folder of {@code dispatch/db/workers}, with the same name and the next number of that
+ *       folder. A script can run twice, so write {@code ADD COLUMN IF NOT EXISTS} for PostgreSQL. For SQLite, MySQL and
+ *       MariaDB, add one column a statement, and Dispatch ignores a duplicate. For H2, see below. The column must be
+ *       nullable or have a default, because the previous version does not write it. Released scripts never change.
  *   <li>Append the script with its column to {@code LATER_SCRIPTS} in {@link WorkerSchema}.
- *   <li>Copy the field in the simulator's {@code SimulatedRows.stored}, and add the script to {@code ApplicationDatabaseTests}
- *       and {@code ApplicationPoolTests}.
+ *   <li>Copy the field in the simulator's {@code SimulatedRows.stored}, and add the script to
+ *       {@code ApplicationDatabaseTests} and {@code ApplicationPoolTests}.
  *   <li>Name the script in the changelog and in {@code docs/upgrading.md}.
  * </ol>
  *
- * <p>Take care with H2: it adds a column by copying the table, and with {@code IGNORECASE=TRUE} the copy loses the case sensitivity of
- * names. No script for H2 has added a column yet. The first one must keep the type {@code VARCHAR_CASESENSITIVE} of the key, also
- * if it is interrupted or if two instances run it at once. {@code WorkerTableTests} fails after a plain
- * {@code ADD COLUMN}.
+ * <p>Take care with H2: it adds a column by copying the table, and with {@code IGNORECASE=TRUE} the copy loses the case
+ * sensitivity of names. No script for H2 has added a column yet. The first one must keep the type
+ * {@code VARCHAR_CASESENSITIVE} of the key, also if it is interrupted or if two instances run it at once.
+ * {@code WorkerTableTests} fails after a plain {@code ADD COLUMN}.
  *
- * <p>A value is a string, a whole number or null. Times are epoch milliseconds. The columns {@code term} and {@code stamp} are unused.
+ * <p>A value is a string, a whole number or null. Times are epoch milliseconds. The columns {@code term} and
+ * {@code stamp} are unused.
  *
  * <p>Where {@code jsonb} refuses a character or a number, {@code state} has a substitute, and {@code exact_state} has
  * the original.

@@ -25,8 +25,8 @@ final class WorkerRowLoader {
     private static final String BYTES = "octet_length(state)";
 
     /**
-     * Workers that ended before {@code :since} are selected too, but without their large columns. If the query filtered them out, one statement
-     * might have to pass a million of them, and would time out.
+     * Workers that ended before {@code :since} are selected too, but without their large columns. If the query filtered
+     * them out, one statement might have to pass a million of them, and would time out.
      */
     private static final String COLUMNS = WorkerColumn.ALL.stream()
             .map(column -> WorkerColumn.LARGE.contains(column)
@@ -73,8 +73,8 @@ final class WorkerRowLoader {
     }
 
     /**
-     * The first release has saved states that PostgreSQL's {@code jsonb} refuses, and no marks. One such row would fail each query of a user that
-     * looks into states. So the save that ends this load writes the rows again.
+     * The first release has saved states that PostgreSQL's {@code jsonb} refuses, and no marks. One such row would fail
+     * each query of a user that looks into states. So the save that ends this load writes the rows again.
      */
     private static void restore(WorkerSnapshot worker, WorkerRoster roster) {
         roster.restore(worker);

@@ -21,8 +21,9 @@ final class WorkerSchema {
     private static final String HISTORY = "dispatch_history";
 
     /**
-     * With room in its page, PostgreSQL updates a row there, and leaves the index alone. That saves a third of its work for a turn. This is no
-     * script, because a store works without it, and an existing table keeps the setting of its owner.
+     * With room in its page, PostgreSQL updates a row there, and leaves the index alone. That saves a third of its work
+     * for a turn. This is no script, because a store works without it, and an existing table keeps the setting of its
+     * owner.
      */
     private static final String LEAVE_ROOM = "ALTER TABLE dispatch_workers SET (fillfactor = 70)";
 
@@ -41,7 +42,10 @@ final class WorkerSchema {
     /** For MySQL, MariaDB and H2. */
     private static final List<Script> ONE_FIRST_SCRIPT = List.of(new Script("workers", FIRST_TABLES, List.of()));
 
-    /** PostgreSQL and SQLite were supported one release earlier. So the versions of their later scripts are higher by one. */
+    /**
+     * PostgreSQL and SQLite were supported one release earlier. So the versions of their later scripts are higher by
+     * one.
+     */
     private static final List<Script> TWO_FIRST_SCRIPTS = List.of(
             new Script("workers", List.of(TABLE), List.of()),
             new Script(
@@ -85,7 +89,10 @@ final class WorkerSchema {
         return database;
     }
 
-    /** Upgrades the store if it lacks a table. Otherwise it does not touch {@code dispatch_workers}, so a lock there delays no heartbeat. */
+    /**
+     * Upgrades the store if it lacks a table. Otherwise it does not touch {@code dispatch_workers}, so a lock there
+     * delays no heartbeat.
+     */
     void createMissingTables() {
         if (!database.query(this::tables).containsAll(TABLES)) {
             upgradeFrom(version());
@@ -98,8 +105,8 @@ final class WorkerSchema {
     }
 
     /**
-     * Judges by the tables and columns, and not by the history. A team that runs the scripts itself writes no history, and somebody
-     * may have dropped a table that the history still lists.
+     * Judges by the tables and columns, and not by the history. A team that runs the scripts itself writes no history,
+     * and somebody may have dropped a table that the history still lists.
      */
     private int version(JdbcTemplate jdbc) {
         List<String> tables = tables(jdbc);
@@ -127,7 +134,9 @@ final class WorkerSchema {
                 }));
     }
 
-    /** Refuses tables that this user may not read. A team that runs a script can forget the rights to its new tables. */
+    /**
+     * Refuses tables that this user may not read. A team that runs a script can forget the rights to its new tables.
+     */
     void requireAccess() {
         String select = "SELECT 1 FROM " + String.join(", ", TABLES) + " WHERE 1 = 0";
         var unused = database.query(jdbc -> jdbc.queryForList(select));
@@ -157,9 +166,9 @@ final class WorkerSchema {
     }
 
     /**
-     * Whether instances of an earlier version may be running, as in a rolling deploy. If so, new scripts run but are not
-     * recorded, because those instances stop saving when the history has a newer script. The member list keeps the versions
-     * apart.
+     * Whether instances of an earlier version may be running, as in a rolling deploy. If so, new scripts run but are
+     * not recorded, because those instances stop saving when the history has a newer script. The member list keeps the
+     * versions apart.
      */
     private boolean isInUse() {
         return database.query(jdbc -> database.tables(jdbc).contains("dispatch_instances")

@@ -40,11 +40,11 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ErrorHandler;
 
 /**
- * The store of an application. It connects the tables, the outbox and the {@link CommitLoop}, which loads and saves the rosters
- * of this instance.
+ * The store of an application. It connects the tables, the outbox and the {@link CommitLoop}, which loads and saves the
+ * rosters of this instance.
  *
- * <p>The engine calls {@link #open}, {@link #connect}, {@link #serve} and {@link #start} in this order, and at the end {@link #stop} and
- * {@link #close}.
+ * <p>The engine calls {@link #open}, {@link #connect}, {@link #serve} and {@link #start} in this order, and at the end
+ * {@link #stop} and {@link #close}.
  */
 public final class WorkerStore {
 
@@ -210,7 +210,10 @@ public final class WorkerStore {
         return this;
     }
 
-    /** The states of up to 20 living workers of a kind; none if the database does not answer. Must be called before {@link #start}. */
+    /**
+     * The states of up to 20 living workers of a kind; none if the database does not answer. Must be called before
+     * {@link #start}.
+     */
     public List<byte[]> sampleStates(String kind) {
         try {
             return status.failure() == null ? new WorkerQueries(connections.saves()).sample(kind) : List.of();
@@ -220,7 +223,9 @@ public final class WorkerStore {
         }
     }
 
-    /** Adds a kind, or updates how long its ended workers are kept. Any thread may call it, also after {@link #start}. */
+    /**
+     * Adds a kind, or updates how long its ended workers are kept. Any thread may call it, also after {@link #start}.
+     */
     public void serve(String kind, BatchingRosters kindRosters, OutboxRelay.Kind client, Duration retention) {
         keepEnded.put(kind, retention);
         relayed.put(kind, client);

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tables of workers and their mail, as the save loop uses them. {@link WorkerRowLoader}
- * loads rosters, and {@link SaveTransaction} saves them. Every method can throw a {@link StoreException}. Not thread-safe.
+ * The tables of workers and their mail, as the save loop uses them. {@link WorkerRowLoader} loads rosters, and
+ * {@link SaveTransaction} saves them. Every method can throw a {@link StoreException}. Not thread-safe.
  */
 class WorkerTable implements FencedTable {
     /** The store cancels a statement one second earlier, so a slow deletion ends before it would count as silence. */
@@ -83,7 +83,10 @@ class WorkerTable implements FencedTable {
         wasOpened = true;
     }
 
-    /** Sets the kinds of this application, with the retention of their ended workers. A cleanup warns once of other kinds. */
+    /**
+     * Sets the kinds of this application, with the retention of their ended workers. A cleanup warns once of other
+     * kinds.
+     */
     void setKinds(Map<String, Duration> keepEnded) {
         kindsToCheck = keepEnded.keySet();
         cleanup.setRetention(keepEnded, EndedWorkerCleanup.MAX_KEPT);
@@ -129,7 +132,10 @@ class WorkerTable implements FencedTable {
         return BATCH_ROWS;
     }
 
-    /** Keeps the marks in memory, so that tests that share a database and kinds do not fence each other. Must precede the first load. */
+    /**
+     * Keeps the marks in memory, so that tests that share a database and kinds do not fence each other. Must precede
+     * the first load.
+     */
     void isolate() {
         isolatedMarks = new HashMap<>();
     }

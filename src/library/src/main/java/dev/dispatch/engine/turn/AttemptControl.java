@@ -6,7 +6,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets other threads cancel or interrupt an attempt, as a {@code Future} does. An interrupt never reaches a later attempt in the same thread. Thread-safe. */
+/**
+ * Lets other threads cancel or interrupt an attempt, as a {@code Future} does. An interrupt never reaches a later
+ * attempt in the same thread. Thread-safe.
+ */
 final class AttemptControl {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
@@ -20,7 +23,10 @@ final class AttemptControl {
     private volatile long beganAt;
     private volatile boolean isAbandoned;
 
-    /** Begins the attempt in the calling thread. Returns false if the attempt was cancelled, or if its token is withdrawn. */
+    /**
+     * Begins the attempt in the calling thread. Returns false if the attempt was cancelled, or if its token is
+     * withdrawn.
+     */
     synchronized boolean begin(long token, Set<Long> withdrawn, long now) {
         if (isCancelled || (!withdrawn.isEmpty() && withdrawn.contains(token))) {
             return false;
@@ -79,7 +85,10 @@ final class AttemptControl {
         }
     }
 
-    /** Interrupts an attempt that has run for longer than its timeout. If the attempt still runs at the next call, logs once that it is stuck. */
+    /**
+     * Interrupts an attempt that has run for longer than its timeout. If the attempt still runs at the next call, logs
+     * once that it is stuck.
+     */
     synchronized void enforceTimeout(WorkerKind<?> kind, String worker, long ranMillis) {
         if (thread == null || ranMillis <= kind.settingsOf(worker).timeout().toMillis() || isStuck) {
             return;
@@ -98,7 +107,10 @@ final class AttemptControl {
         }
     }
 
-    /** Notes that no result will come, because of an error. Allocates nothing, since that error may be an {@link OutOfMemoryError}. */
+    /**
+     * Notes that no result will come, because of an error. Allocates nothing, since that error may be an
+     * {@link OutOfMemoryError}.
+     */
     void abandon() {
         isAbandoned = true;
     }

@@ -3,9 +3,9 @@ package dev.dispatch.engine.turn;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A token bucket that keeps a flood of calls from starving a backlog. Attempts that skip the backlog spend the time that
- * the other attempts earn, so each side gets half of the threads' time. In a kind with a rate, each side gets half of
- * that rate. Not thread-safe.
+ * A token bucket that keeps a flood of calls from starving a backlog. Attempts that skip the backlog spend the time
+ * that the other attempts earn, so each side gets half of the threads' time. In a kind with a rate, each side gets half
+ * of that rate. Not thread-safe.
  *
  * <p>It counts time and not attempts, because slow turns would otherwise hold quick calls back.
  *

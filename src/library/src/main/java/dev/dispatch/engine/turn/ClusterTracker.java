@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Compares the gate and the members of the cluster with what the {@link TurnLoop} saw in its last step. After a change, it interrupts the turns
- * that another instance will repeat, and requests an exchange with each roster. Only the thread of the loop calls it.
+ * Compares the gate and the members of the cluster with what the {@link TurnLoop} saw in its last step. After a change,
+ * it interrupts the turns that another instance will repeat, and requests an exchange with each roster. Only the thread
+ * of the loop calls it.
  */
 final class ClusterTracker {
     private final ReplicatingClient client;
@@ -48,8 +49,8 @@ final class ClusterTracker {
     }
 
     /**
-     * Requests an exchange with each roster if processes have come or gone, because a roster may wait for the result of a lost process. That also replaces the
-     * exchanges in flight, which would wait some seconds for a lost backup.
+     * Requests an exchange with each roster if processes have come or gone, because a roster may wait for the result of
+     * a lost process. That also replaces the exchanges in flight, which would wait some seconds for a lost backup.
      */
     void checkMembers() {
         Set<UUID> current = client.instances().processes();
@@ -83,8 +84,8 @@ final class ClusterTracker {
     }
 
     /**
-     * Whether this instance may be on the smaller side of a split. It must assume so after a freeze. Otherwise a caller's change here would win the
-     * merge against all that the other instances did meanwhile.
+     * Whether this instance may be on the smaller side of a split. It must assume so after a freeze. Otherwise a
+     * caller's change here would win the merge against all that the other instances did meanwhile.
      */
     boolean mayBeOutnumbered() {
         return isOutnumbered || isSuspended;

@@ -8,8 +8,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Warns once if a kind reaches its limit right after a crash. Turns that each fit into the heap can fill it together,
- * and then crash each start. It warns at the hand-out, because a full heap may end the process without
- * another line. Only the thread of the {@link TurnLoop} calls it.
+ * and then crash each start. It warns at the hand-out, because a full heap may end the process without another line.
+ * Only the thread of the {@link TurnLoop} calls it.
  */
 final class CrashHint {
     /** The turns of several rosters reach the limit together, and only some of these rosters may know of the crash. */

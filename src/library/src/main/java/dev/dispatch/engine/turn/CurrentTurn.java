@@ -16,9 +16,11 @@ public final class CurrentTurn {
     }
 
     /**
-     * Adds a change that takes effect if and only if the attempt commits. A thread that the turn waits for may call this method too.
+     * Adds a change that takes effect if and only if the attempt commits. A thread that the turn waits for may call
+     * this method too.
      *
-     * @throws IllegalArgumentException if Dispatch has not created the turn, or if the calling thread is taking another turn
+     * @throws IllegalArgumentException if Dispatch has not created the turn, or if the calling thread is taking another
+     *     turn
      * @throws IllegalStateException if the turn has ended, or has too many changes
      */
     @SuppressWarnings("ReferenceEquality") // an attempt has no value

@@ -9,15 +9,18 @@ import java.util.function.Consumer;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Polls the rosters of this instance for their next deadlines. A roster normally announces a deadline to its watcher, but it has no
- * watcher after a load, move or merge. The sweeps back off while they find no such roster. Only the thread of the {@link TurnLoop}
- * calls it.
+ * Polls the rosters of this instance for their next deadlines. A roster normally announces a deadline to its watcher,
+ * but it has no watcher after a load, move or merge. The sweeps back off while they find no such roster. Only the
+ * thread of the {@link TurnLoop} calls it.
  */
 final class DeadlinePoller {
     private static final long MIN_PAUSE_MILLIS = 100;
     private static final long MAX_PAUSE_MILLIS = 10_000;
 
-    /** How long a sweep waits for the answer to the last one. Otherwise the sweeps of many kinds could pile up, and fill the heap. */
+    /**
+     * How long a sweep waits for the answer to the last one. Otherwise the sweeps of many kinds could pile up, and fill
+     * the heap.
+     */
     private static final long ANSWER_TIMEOUT_MILLIS = 2_000;
 
     private final BatchingRosters rosters;
@@ -44,7 +47,10 @@ final class DeadlinePoller {
         return Math.max(pause, awaitsAnswer ? ANSWER_TIMEOUT_MILLIS : 0) - Math.abs(now - sweptAt);
     }
 
-    /** Begins a sweep if one is due, or if the set of own rosters has changed. A roster that is not loaded has no report. */
+    /**
+     * Begins a sweep if one is due, or if the set of own rosters has changed. A roster that is not loaded has no
+     * report.
+     */
     void sweep(Set<Integer> own, long now, Consumer<Map<Integer, SweepReport>> reported) {
         if (own.equals(swept) && millisUntilNext(now) > 0) {
             return;

@@ -25,7 +25,10 @@ public final class EffectsCollector {
                 : new TurnEffects(followUps(name, task, rows), key, successor);
     }
 
-    /** The ids are the same in each attempt. So a target can drop the repeat if both sides of a split have taken the turn. */
+    /**
+     * The ids are the same in each attempt. So a target can drop the repeat if both sides of a split have taken the
+     * turn.
+     */
     private static List<FollowUp> followUps(String name, TurnTask<?> task, List<OutboxRow> rows) {
         List<FollowUp> followUps = new ArrayList<>(rows.size());
         for (OutboxRow row : rows) {
@@ -41,7 +44,10 @@ public final class EffectsCollector {
         return followUps;
     }
 
-    /** Returns the worker that gets the messages of a finished one. A failure is no reason to repeat the turn, because usually no message waits for the successor. */
+    /**
+     * Returns the worker that gets the messages of a finished one. A failure is no reason to repeat the turn, because
+     * usually no message waits for the successor.
+     */
     public static @Nullable NewWorker successor(WorkerKind<?> kind, String name, long now) {
         try {
             return kind.initialWorker(name, now);

@@ -3,14 +3,16 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.grid.roster.Roster;
 
 /**
- * Batches the exchanges of a busy kind into rounds, because an exchange costs about the same whatever it carries. A turn or result
- * that becomes due after a round waits for the next round. The busier the kind, the further apart are its rounds, and a quiet kind
- * has none. A backlog does not wait either, because its turns were already due in the last round.
+ * Batches the exchanges of a busy kind into rounds, because an exchange costs about the same whatever it carries. A
+ * turn or result that becomes due after a round waits for the next round. The busier the kind, the further apart are
+ * its rounds, and a quiet kind has none. A backlog does not wait either, because its turns were already due in the last
+ * round.
  *
- * <p>Rounds are for deadlines. A message, or a turn that a caller has just made due, gets an {@linkplain
- * #planExtraRound extra round} for its roster alone.
+ * <p>Rounds are for deadlines. A message, or a turn that a caller has just made due, gets an
+ * {@linkplain #planExtraRound extra round} for its roster alone.
  *
- * <p>Nobody waits for most results. So even in a quiet kind, a result waits briefly for an exchange that later turns need anyway.
+ * <p>Nobody waits for most results. So even in a quiet kind, a result waits briefly for an exchange that later turns
+ * need anyway.
  *
  * <p>Times are in epoch milliseconds. Not thread-safe.
  */
@@ -21,15 +23,18 @@ final class ExchangeRounds {
     private static final int ROUNDS_PER_PAUSE = 16;
 
     /**
-     * A kind has no rounds up to this many turns a second. Each further turn a second puts the rounds 1 ms further apart. The threshold is
-     * low, because an overloaded instance completes few turns, but needs rounds most.
+     * A kind has no rounds up to this many turns a second. Each further turn a second puts the rounds 1 ms further
+     * apart. The threshold is low, because an overloaded instance completes few turns, but needs rounds most.
      */
     private static final int QUIET_TURNS = 20;
 
     /** A turn counts as due at once up to this time ahead, because the clock of its caller can differ. */
     private static final long AT_ONCE_MILLIS = 20;
 
-    /** Beyond this many extra rounds a second, those of all rosters are aligned, so that a flood shares exchanges and packets. */
+    /**
+     * Beyond this many extra rounds a second, those of all rosters are aligned, so that a flood shares exchanges and
+     * packets.
+     */
     private static final int QUIET_EXTRA_ROUNDS = 130;
 
     private static final int EXTRA_ROUNDS_PER_MILLI_OF_ALIGNMENT = 2;
@@ -64,7 +69,10 @@ final class ExchangeRounds {
         }
     }
 
-    /** Begins a round if something is due and the last round is long enough ago. Returns the time up to which deadlines are served. */
+    /**
+     * Begins a round if something is due and the last round is long enough ago. Returns the time up to which deadlines
+     * are served.
+     */
     long advance(long dueAt, long now) {
         slide(now);
         if (roundAt > now || (dueAt <= now && nextRoundAt() <= now)) { // the clock may have stepped back

@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.MDC;
 
 /**
- * An attempt that has run in the calling thread, without a {@link TurnLoop}. The test kit and the rehearsal of a new instance take their turns in this way.
+ * An attempt that has run in the calling thread, without a {@link TurnLoop}. The test kit and the rehearsal of a new
+ * instance take their turns in this way.
  *
  * @param thrown what the attempt has thrown, followed by its causes; empty if the attempt has succeeded
  */

@@ -222,7 +222,8 @@ final class KindMetrics {
     }
 
     /**
-     * Updates the gauges, and warns of late turns. Must be called once a second while the kind has work, and now and then at rest.
+     * Updates the gauges, and warns of late turns. Must be called once a second while the kind has work, and now and
+     * then at rest.
      *
      * @param waitMillis how long the oldest due turn has been unable to begin
      * @param bottleneck the probable reason if turns are late; null if none is known

@@ -31,7 +31,9 @@ enum LoopPhase {
         return this == INTERRUPTED ? LAST_CALLS : CALLS_ONLY;
     }
 
-    /** Also follows the restart of a test's context. An aborted start is final, even if the application then gets ready. */
+    /**
+     * Also follows the restart of a test's context. An aborted start is final, even if the application then gets ready.
+     */
     LoopPhase takeTurns() {
         return isEnding() ? this : RUNNING;
     }

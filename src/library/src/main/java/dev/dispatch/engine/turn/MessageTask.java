@@ -75,7 +75,10 @@ final class MessageTask<S> implements TurnTask<S> {
         return message.sentAt();
     }
 
-    /** The wait behind earlier messages of the same worker does not count, because more threads would not shorten that wait. */
+    /**
+     * The wait behind earlier messages of the same worker does not count, because more threads would not shorten that
+     * wait.
+     */
     @Override
     public long dueSince() {
         return entry.dueSince(envelope.dueAt());

@@ -17,15 +17,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses the start if the existing states of a kind were written with another naming strategy of Jackson. It checks only a sample.
- * Any other such state is refused when it is read.
+ * Refuses the start if the existing states of a kind were written with another naming strategy of Jackson. It checks
+ * only a sample. Any other such state is refused when it is read.
  */
 public final class NamingStrategyCheck {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private NamingStrategyCheck() {}
 
-    /** Checks a sample from the other instances, or else from the store. Must be called before this instance loads rosters. */
+    /**
+     * Checks a sample from the other instances, or else from the store. Must be called before this instance loads
+     * rosters.
+     */
     public static void run(
             WorkerKind<?> kind, BatchingRosters rosters, boolean hasOthers, Optional<WorkerStore> store) {
         List<byte[]> states = hasOthers ? sample(rosters) : List.of();

@@ -10,7 +10,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ErrorHandler;
 
-/** Acts on the {@link RosterNews} of a kind: logs what was given up, and tells the listener. Only the thread of the {@link TurnLoop} calls it. */
+/**
+ * Acts on the {@link RosterNews} of a kind: logs what was given up, and tells the listener. Only the thread of the
+ * {@link TurnLoop} calls it.
+ */
 final class NewsHandler {
     private final WorkerKind<?> kind;
     private final ReplicatingClient client;

@@ -7,6 +7,9 @@ import dev.dispatch.engine.model.value.RosterNews;
 public interface NewsListener {
     NewsListener NONE = (kind, roster, news) -> {};
 
-    /** Runs on the thread of the {@link TurnLoop}, so it must not block. The news have replies only if no save will send those replies soon. */
+    /**
+     * Runs on the thread of the {@link TurnLoop}, so it must not block. The news have replies only if no save will send
+     * those replies soon.
+     */
     void on(String kind, int roster, RosterNews news);
 }

@@ -13,19 +13,23 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The attempts that one roster has handed to this instance, and that have no result yet. Some run, and the others are still queued. Only the thread of
- * the {@link TurnLoop} calls the methods.
+ * The attempts that one roster has handed to this instance, and that have no result yet. Some run, and the others are
+ * still queued. Only the thread of the {@link TurnLoop} calls the methods.
  *
- * <p>The methods that remove attempts without a result return whether they have removed any, because the roster must then be told.
+ * <p>The methods that remove attempts without a result return whether they have removed any, because the roster must
+ * then be told.
  */
 final class OpenAttempts {
     /**
-     * The tokens of attempts that must not begin, because their workers were paused or terminated. The partition thread adds a token, perhaps
-     * before the answer with that attempt arrives.
+     * The tokens of attempts that must not begin, because their workers were paused or terminated. The partition thread
+     * adds a token, perhaps before the answer with that attempt arrives.
      */
     final Set<Long> withdrawn = ConcurrentHashMap.newKeySet();
 
-    /** In the order of their tokens. An attempt that has left stays in this list until the next {@link #open}, so leaving needs no search. */
+    /**
+     * In the order of their tokens. An attempt that has left stays in this list until the next {@link #open}, so
+     * leaving needs no search.
+     */
     private final List<RunningTurn<?>> turns = new ArrayList<>();
 
     /** The tokens of attempts that have ended, but that the roster must still count as running. */
@@ -123,7 +127,10 @@ final class OpenAttempts {
         return removeIf(turn -> turn.control.cancel());
     }
 
-    /** Cancels the queued attempts that are withdrawn. Keeps the tokens from {@code firstAwaited} on, whose attempts have not arrived yet. */
+    /**
+     * Cancels the queued attempts that are withdrawn. Keeps the tokens from {@code firstAwaited} on, whose attempts
+     * have not arrived yet.
+     */
     boolean cancelWithdrawn(long firstAwaited) {
         if (withdrawn.isEmpty()) {
             return false;

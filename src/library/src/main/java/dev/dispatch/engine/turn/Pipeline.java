@@ -10,8 +10,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The further messages with which one attempt of a {@link Pipelined} kind may go on. They share the token and the thread
- * of that attempt, but each has a result of its own. Only that thread calls this class.
+ * The further messages with which one attempt of a {@link Pipelined} kind may go on. They share the token and the
+ * thread of that attempt, but each has a result of its own. Only that thread calls this class.
  */
 final class Pipeline {
     /** No further message begins after this much work. That bounds what a crash repeats, and how long others wait. */

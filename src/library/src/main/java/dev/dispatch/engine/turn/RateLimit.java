@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Spaces the attempts of one kind evenly, in the whole cluster. Each attempt needs a slot: a time that no other attempt has. An instance
- * with due turns reserves the next few slots by compare-and-set, so the rate goes where the work is. An unused slot expires, so nothing
- * adds up to a burst.
+ * Spaces the attempts of one kind evenly, in the whole cluster. Each attempt needs a slot: a time that no other attempt
+ * has. An instance with due turns reserves the next few slots by compare-and-set, so the rate goes where the work is.
+ * An unused slot expires, so nothing adds up to a burst.
  *
  * <p>Times are in nanoseconds of the cluster's clock. Only the thread of the {@link TurnLoop} calls it.
  */
@@ -25,7 +25,10 @@ final class RateLimit<T> {
     /** A turn is fetched from its roster this long before its slot, because an exchange takes time. */
     private static final long LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** A slot expires after this time. At a low rate, a missed slot costs more, so a slot then lasts for a twentieth of the interval. */
+    /**
+     * A slot expires after this time. At a low rate, a missed slot costs more, so a slot then lasts for a twentieth of
+     * the interval.
+     */
     private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
     /** One reservation covers at most this time, or one slot. */

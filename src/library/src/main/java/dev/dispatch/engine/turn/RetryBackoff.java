@@ -8,8 +8,8 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 
 /**
- * Computes the delay of a retry: exponential backoff with jitter. The calls {@code run} and {@code update}
- * can move a retry; see {@code WorkerLifecycle}. After a crash or an {@link OutOfMemoryError}, {@code CrashSuspicion} decides
+ * Computes the delay of a retry: exponential backoff with jitter. The calls {@code run} and {@code update} can move a
+ * retry; see {@code WorkerLifecycle}. After a crash or an {@link OutOfMemoryError}, {@code CrashSuspicion} decides
  * instead.
  */
 public final class RetryBackoff {
@@ -18,13 +18,19 @@ public final class RetryBackoff {
 
     private RetryBackoff() {}
 
-    /** The delay after this many failed attempts, before jitter. It doubles with each failure, up to {@code max-retry-after}. */
+    /**
+     * The delay after this many failed attempts, before jitter. It doubles with each failure, up to
+     * {@code max-retry-after}.
+     */
     public static long delayMillis(WorkerSettings settings, int failedAttempts) {
         double delay = (double) settings.retryAfter().toMillis() * Math.pow(2, failedAttempts - 1.0);
         return (long) Math.min(delay, (double) settings.maxRetryAfter().toMillis());
     }
 
-    /** Shortens {@link #delayMillis} by up to half. The worker and its attempt decide by how much, so a simulation can be replayed. */
+    /**
+     * Shortens {@link #delayMillis} by up to half. The worker and its attempt decide by how much, so a simulation can
+     * be replayed.
+     */
     static long jitteredMillis(WorkerSettings settings, int failedAttempts, WorkerSnapshot worker) {
         long delay = delayMillis(settings, failedAttempts);
         WorkerEntry entry = WorkerEntry.of(worker);

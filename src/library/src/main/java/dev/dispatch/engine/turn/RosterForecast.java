@@ -3,14 +3,20 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.grid.roster.Roster;
 
-/** What this instance knows about the due turns of one roster, from its answers, announcements and sweeps. Not thread-safe. */
+/**
+ * What this instance knows about the due turns of one roster, from its answers, announcements and sweeps. Not
+ * thread-safe.
+ */
 final class RosterForecast {
     private boolean isLoaded;
     private long nextTurnAt = Roster.NEVER;
     private long nextCallAt = Roster.NEVER;
     private boolean hasSuspect;
 
-    /** The earliest deadline that the roster has announced since the last exchange began. An announcement can overtake the answer. */
+    /**
+     * The earliest deadline that the roster has announced since the last exchange began. An announcement can overtake
+     * the answer.
+     */
     private long announcedAt = Roster.NEVER;
 
     private long oldestAnnouncedAt = Roster.NEVER;

@@ -11,8 +11,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This instance's end of the exchanges with one roster. It buffers results, decides when the next exchange is due, and retries an exchange that gets no
- * answer. One exchange is in flight at a time, besides an overdue one. Only the thread of the {@link TurnLoop} calls it.
+ * This instance's end of the exchanges with one roster. It buffers results, decides when the next exchange is due, and
+ * retries an exchange that gets no answer. One exchange is in flight at a time, besides an overdue one. Only the thread
+ * of the {@link TurnLoop} calls it.
  */
 final class RosterLink {
     private static final long MIN_TIMEOUT_MILLIS = 1_000;
@@ -31,7 +32,10 @@ final class RosterLink {
     private long deliverAt = Roster.NEVER;
     private boolean isOwn = true;
 
-    /** Whether the roster needs an exchange at once. For example, it counts a cancelled attempt as running, or does not know its new owner. */
+    /**
+     * Whether the roster needs an exchange at once. For example, it counts a cancelled attempt as running, or does not
+     * know its new owner.
+     */
     private boolean needsSync = true;
 
     private @Nullable Exchange inFlight;
@@ -46,7 +50,10 @@ final class RosterLink {
     /** The first token of the latest exchange, which identifies that exchange. */
     private long latestToken;
 
-    /** The timeout of an exchange, which backs off while answers are slow. Hazelcast itself would wait 5 s for a backup that has moved. */
+    /**
+     * The timeout of an exchange, which backs off while answers are slow. Hazelcast itself would wait 5 s for a backup
+     * that has moved.
+     */
     private long timeoutMillis = MIN_TIMEOUT_MILLIS;
 
     /** How many exchanges have skipped the backlog while calls were waiting without a break. */
@@ -99,7 +106,10 @@ final class RosterLink {
         return inFlight == null && (needsSync || deliverAt <= time);
     }
 
-    /** When the next exchange is due after this time; {@link Roster#NEVER} if an answer or a free thread must come first. */
+    /**
+     * When the next exchange is due after this time; {@link Roster#NEVER} if an answer or a free thread must come
+     * first.
+     */
     long nextExchangeAfter(long time) {
         return inFlight != null
                 ? Roster.NEVER
@@ -155,7 +165,9 @@ final class RosterLink {
         return Math.max(forecast.sampleLongestWait(isOwn, now), attempts.longestWait(now));
     }
 
-    /** Buffers a result until the next exchange, which is due at this time at the latest. An urgent result never waits. */
+    /**
+     * Buffers a result until the next exchange, which is due at this time at the latest. An urgent result never waits.
+     */
     void addResult(RunningTurn<?> turn, long dueAt) {
         if (!turn.result().continues()) {
             attempts.remove(turn);
@@ -174,7 +186,10 @@ final class RosterLink {
         needsSync = true;
     }
 
-    /** Like {@link #giveBack}, but waits until the roster has moved, or until {@link #flush}. Otherwise this instance would get the turn again. */
+    /**
+     * Like {@link #giveBack}, but waits until the roster has moved, or until {@link #flush}. Otherwise this instance
+     * would get the turn again.
+     */
     void giveBackAfterMove(RunningTurn<?> turn) {
         if (isOwn) {
             attempts.park(turn);
@@ -254,7 +269,10 @@ final class RosterLink {
         return other != null && other.firstToken() == sent.firstToken();
     }
 
-    /** Ends an exchange. This instance runs the {@code taken} turns of the answer, and the next exchange gives the others back. */
+    /**
+     * Ends an exchange. This instance runs the {@code taken} turns of the answer, and the next exchange gives the
+     * others back.
+     */
     void completeExchange(Exchange sent, Exchange.Answer answer, List<? extends RunningTurn<?>> taken, long now) {
         if (isSame(sent, inFlight)) {
             adaptTimeout(now);
@@ -271,7 +289,9 @@ final class RosterLink {
         cancelWithdrawn();
     }
 
-    /** Asks for a new exchange, which replaces any exchange in flight. The roster ignores a result that arrives twice. */
+    /**
+     * Asks for a new exchange, which replaces any exchange in flight. The roster ignores a result that arrives twice.
+     */
     void resync() {
         results.resend();
         inFlight = null;
@@ -279,7 +299,9 @@ final class RosterLink {
         needsSync = true;
     }
 
-    /** Enforces the timeouts of the exchange and of the attempts, and gives back the attempts whose threads have died. */
+    /**
+     * Enforces the timeouts of the exchange and of the attempts, and gives back the attempts whose threads have died.
+     */
     void enforceTimeouts(long now) {
         needsSync |= attempts.removeAbandoned();
         deliverAt = results.hasUnsent() ? Math.min(deliverAt, now) : deliverAt; // the clock may have stepped back
@@ -300,7 +322,10 @@ final class RosterLink {
         return Objects.requireNonNull(inFlight).here().since().toEpochMilli();
     }
 
-    /** Notes a deadline that the roster has announced after an exchange. If a newer exchange has begun, its answer brings that deadline. */
+    /**
+     * Notes a deadline that the roster has announced after an exchange. If a newer exchange has begun, its answer
+     * brings that deadline.
+     */
     void onAnnouncement(long tokenOfExchange, long dueAt, long now, long extraRoundAt) {
         forecast.planExtraRound(extraRoundAt, dueAt);
         if (tokenOfExchange == latestToken) {
@@ -308,7 +333,9 @@ final class RosterLink {
         }
     }
 
-    /** Notes that the roster has a message or news. Without capacity for the message, the next round fetches the news. */
+    /**
+     * Notes that the roster has a message or news. Without capacity for the message, the next round fetches the news.
+     */
     void onExchangeNeeded(long tokenOfExchange, long now) {
         onAnnouncement(tokenOfExchange, now, now, now);
         if (tokenOfExchange == latestToken) {

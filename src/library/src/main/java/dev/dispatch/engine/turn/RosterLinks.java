@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The {@link RosterLink}s of one kind: one for each roster that this instance owns, or to which it still owes a result. It follows the rosters as they
- * move. Only the thread of the {@link TurnLoop} calls it, except for {@link #invalidate}.
+ * The {@link RosterLink}s of one kind: one for each roster that this instance owns, or to which it still owes a result.
+ * It follows the rosters as they move. Only the thread of the {@link TurnLoop} calls it, except for
+ * {@link #invalidate}.
  */
 final class RosterLinks {
     private static final Comparator<RosterLink> BY_DEADLINE = Comparator.comparingLong(RosterLink::oldestDeadline);

@@ -31,8 +31,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of a {@link TurnTask}. {@link #callWorker} reads the state, calls the worker, and computes the result: the new state with its deadline, or
- * the time of the retry. The worker sees this object as its {@link Turn}.
+ * One attempt of a {@link TurnTask}. {@link #callWorker} reads the state, calls the worker, and computes the result:
+ * the new state with its deadline, or the time of the retry. The worker sees this object as its {@link Turn}.
  *
  * <p>The attempt runs in one thread. Other threads stop it through its {@link #control}. If the attempt has a
  * {@link Pipeline}, {@link #follow} creates one more object of this class for each further message.
@@ -118,7 +118,8 @@ final class RunningTurn<S> implements Turn {
     }
 
     /**
-     * Runs the attempt and sets its result, or returns false if it was cancelled. An exception of the worker becomes part of the result.
+     * Runs the attempt and sets its result, or returns false if it was cancelled. An exception of the worker becomes
+     * part of the result.
      *
      * @param ticket null if the turn waits for no connection pool
      */
@@ -163,7 +164,10 @@ final class RunningTurn<S> implements Turn {
         return follower;
     }
 
-    /** Whether the result has removed its message, and has left the schedule alone. Otherwise the roster decides what is next. */
+    /**
+     * Whether the result has removed its message, and has left the schedule alone. Otherwise the roster decides what is
+     * next.
+     */
     private boolean keepsCourse() {
         TurnResult last = result();
         return last.outcome() == Outcome.COMPLETED
@@ -249,7 +253,10 @@ final class RunningTurn<S> implements Turn {
                 effects);
     }
 
-    /** Writes the state of a finished worker. Unless a caller waits for that state, a failure is no reason to repeat the work. */
+    /**
+     * Writes the state of a finished worker. Unless a caller waits for that state, a failure is no reason to repeat the
+     * work.
+     */
     private byte @Nullable [] lastState(S after, Decoded<S> before) {
         try {
             return kind.write(after, before);
@@ -399,7 +406,10 @@ final class RunningTurn<S> implements Turn {
         return failedWith;
     }
 
-    /** Whether the attempt, which must have ended, has failed or was postponed. A rejection and a {@link #retryAfter} are intended, so they do not count. */
+    /**
+     * Whether the attempt, which must have ended, has failed or was postponed. A rejection and a {@link #retryAfter}
+     * are intended, so they do not count.
+     */
     boolean hasFailedUnexpectedly() {
         if (failedWith == null) {
             return result().isFailure() || result().outcome() == Outcome.POSTPONED;
@@ -408,7 +418,9 @@ final class RunningTurn<S> implements Turn {
         return !result().continues() && (!isIntended || control.isAborted());
     }
 
-    /** The failure that a {@code GiveUpHandler} has handled in this attempt; null if none has run, or if it has thrown. */
+    /**
+     * The failure that a {@code GiveUpHandler} has handled in this attempt; null if none has run, or if it has thrown.
+     */
     @Nullable
     String handledFailure() {
         return failedWith == null ? task.handledFailure() : null;
@@ -430,7 +442,10 @@ final class RunningTurn<S> implements Turn {
         return attempt.message() == null ? null : attempt.message().message();
     }
 
-    /** Whether the result must not wait for a batch, because a caller, a later message or the target of a follow-up may wait for it. */
+    /**
+     * Whether the result must not wait for a batch, because a caller, a later message or the target of a follow-up may
+     * wait for it.
+     */
     boolean isUrgent() {
         TurnEffects effects = result().effects();
         return isMessage()

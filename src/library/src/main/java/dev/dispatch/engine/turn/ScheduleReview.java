@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies schedules that a deploy has changed to the waiting workers of one kind. Only the youngest instance reviews, because it has
- * the version that is being deployed. The review starts again when an instance leaves, because that instance may have set deadlines
- * by the old version. Not thread-safe.
+ * Applies schedules that a deploy has changed to the waiting workers of one kind. Only the youngest instance reviews,
+ * because it has the version that is being deployed. The review starts again when an instance leaves, because that
+ * instance may have set deadlines by the old version. Not thread-safe.
  */
 final class ScheduleReview<S> {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -127,8 +127,9 @@ final class ScheduleReview<S> {
     }
 
     /**
-     * Whether a job has a planned run that was due before this instance started, and that nobody has tried or asked for. A later run does not
-     * count, because in a rolling deploy an old instance would drop the runs that the new version has planned.
+     * Whether a job has a planned run that was due before this instance started, and that nobody has tried or asked
+     * for. A later run does not count, because in a rolling deploy an old instance would drop the runs that the new
+     * version has planned.
      */
     static boolean isMissedRun(WorkerKind<?> kind, WorkerEntry entry, long dueAt) {
         WorkerKind.Jobs jobs = kind.jobs();

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An attempt of a worker's scheduled turn. A {@link GiveUpHandler} runs as one more attempt after the last one. The stored
- * failure marks that attempt, so the roster needs no rule for it, and a failover does not lose it.
+ * An attempt of a worker's scheduled turn. A {@link GiveUpHandler} runs as one more attempt after the last one. The
+ * stored failure marks that attempt, so the roster needs no rule for it, and a failover does not lose it.
  */
 final class ScheduledTask<S> implements TurnTask<S> {
     private static final long UNKNOWN_JOB_MILLIS = 2_000;
@@ -115,7 +115,10 @@ final class ScheduledTask<S> implements TurnTask<S> {
         return handledFailure;
     }
 
-    /** Corrects a stored deadline that was rounded down. {@link ScheduleReview} does the same, but only for workers that are not due yet. */
+    /**
+     * Corrects a stored deadline that was rounded down. {@link ScheduleReview} does the same, but only for workers that
+     * are not due yet.
+     */
     private void roundUpDeadline(S state) {
         try {
             if (At.mayBeTruncated(deadline) && kind.timing(state) instanceof At at) {

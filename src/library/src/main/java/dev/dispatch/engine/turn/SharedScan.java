@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the gauges of one scrape share one scan. Micrometer does not say when a scrape begins. So a new scan runs when a gauge asks a second time,
- * or when the last scan is a second old. Thread-safe.
+ * Lets the gauges of one scrape share one scan. Micrometer does not say when a scrape begins. So a new scan runs when a
+ * gauge asks a second time, or when the last scan is a second old. Thread-safe.
  */
 final class SharedScan<T> {
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);

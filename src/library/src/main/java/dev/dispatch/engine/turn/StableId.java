@@ -6,7 +6,10 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.UUID;
 
-/** Derives the same id from a text as {@link UUID#nameUUIDFromBytes}, which would look up its digest for each id. Thread-safe. */
+/**
+ * Derives the same id from a text as {@link UUID#nameUUIDFromBytes}, which would look up its digest for each id.
+ * Thread-safe.
+ */
 final class StableId {
 
     private static final ThreadLocal<MessageDigest> MD5 = ThreadLocal.withInitial(StableId::newDigest);

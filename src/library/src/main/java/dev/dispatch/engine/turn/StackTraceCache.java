@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shares the stack traces of a kind's failures with all instances. Each is kept once, however many workers have it, and is sent at most once
- * a minute. Thread-safe.
+ * Shares the stack traces of a kind's failures with all instances. Each is kept once, however many workers have it, and
+ * is sent at most once a minute. Thread-safe.
  */
 public final class StackTraceCache {
     private static final int PER_MINUTE = 50;
@@ -45,7 +45,10 @@ public final class StackTraceCache {
         }
     }
 
-    /** Looks up a {@link CauseChain#fingerprint}. Returns null if the stack trace has been evicted, or does not arrive within a second. */
+    /**
+     * Looks up a {@link CauseChain#fingerprint}. Returns null if the stack trace has been evicted, or does not arrive
+     * within a second.
+     */
     public @Nullable String find(int fingerprint) {
         return Objects.requireNonNull(shared)
                 .getAsync(key(fingerprint))

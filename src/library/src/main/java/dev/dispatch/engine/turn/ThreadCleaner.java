@@ -6,7 +6,10 @@ import org.springframework.context.i18n.LocaleContextHolder;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Clears what a turn may have left in its thread: the locale, the user of Spring Security, and the class loader. {@link TurnObserver} replaces the MDC. */
+/**
+ * Clears what a turn may have left in its thread: the locale, the user of Spring Security, and the class loader.
+ * {@link TurnObserver} replaces the MDC.
+ */
 final class ThreadCleaner {
     private static final String SECURITY = "org.springframework.security.core.context.SecurityContextHolder";
 

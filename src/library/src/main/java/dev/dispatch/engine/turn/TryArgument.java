@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The state or the message of an attempt, for advice that retries within that attempt; see {@link TurnRollbackInterceptor}. */
+/**
+ * The state or the message of an attempt, for advice that retries within that attempt; see
+ * {@link TurnRollbackInterceptor}.
+ */
 final class TryArgument {
     private final Supplier<?> reader;
     private final List<Object> ofFailedTries = new ArrayList<>();

@@ -6,8 +6,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the turns of one kind within its three limits: the number of {@linkplain TurnThreads threads}, the {@linkplain PoolLimit connection pools}
- * and the {@linkplain RateLimit rate}. It tells the {@link TurnLoop} how many more turns fit. Only the thread of the loop calls it.
+ * Runs the turns of one kind within its three limits: the number of {@linkplain TurnThreads threads}, the
+ * {@linkplain PoolLimit connection pools} and the {@linkplain RateLimit rate}. It tells the {@link TurnLoop} how many
+ * more turns fit. Only the thread of the loop calls it.
  */
 final class TurnExecutor {
     /** While turns wait for threads that can still be added, the number of threads grows at this interval. */
@@ -48,7 +49,10 @@ final class TurnExecutor {
         return threads.pollEnded(now);
     }
 
-    /** Starts the queued turns that the limits now allow. Returns the longest sleep until the next call, in milliseconds. */
+    /**
+     * Starts the queued turns that the limits now allow. Returns the longest sleep until the next call, in
+     * milliseconds.
+     */
     long startQueued(RosterLinks links, long now) {
         if (rate != null) {
             threads.add(rate.release());
@@ -92,8 +96,8 @@ final class TurnExecutor {
     }
 
     /**
-     * The most turns that one exchange may ask for. A request reserves capacity until its answer. So all rosters get equal shares, and a roster that
-     * answers late does not delay the others.
+     * The most turns that one exchange may ask for. A request reserves capacity until its answer. So all rosters get
+     * equal shares, and a roster that answers late does not delay the others.
      */
     int share(int rosters) {
         return (pools.limit() + queueCapacity()) / Math.max(1, rosters) + 1;
@@ -104,7 +108,10 @@ final class TurnExecutor {
         return rate == null ? threads.queueCapacity() : 0;
     }
 
-    /** Reserves slots of the rate for the turns that are due by a time. Returns the longest sleep until the next call, in milliseconds. */
+    /**
+     * Reserves slots of the rate for the turns that are due by a time. Returns the longest sleep until the next call,
+     * in milliseconds.
+     */
     long reserveRate(RosterLinks links, long dueBy, boolean takesTurns) {
         return rate == null ? Long.MAX_VALUE : rate.reserve(links.hasDueTurns(dueBy), takesTurns && room(links) > 0);
     }

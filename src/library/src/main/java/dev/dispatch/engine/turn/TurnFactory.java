@@ -56,8 +56,8 @@ record TurnFactory<S>(
     }
 
     /**
-     * At the hand-out, the roster lacked this key, and it forgets a key only when the store has it. Only this attempt can
-     * add keys of its worker. So any answer of the store after the hand-out is right.
+     * At the hand-out, the roster lacked this key, and it forgets a key only when the store has it. Only this attempt
+     * can add keys of its worker. So any answer of the store after the hand-out is right.
      */
     private LongPredicate prefetchKey(@Nullable Envelope envelope) {
         String key = envelope == null ? null : envelope.message().key();

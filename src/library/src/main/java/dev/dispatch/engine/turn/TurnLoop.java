@@ -36,20 +36,23 @@ import org.springframework.util.ErrorHandler;
  *   <li>{@link #startTurns} passes each attempt to another thread. There, {@link RunningTurn#callWorker} is one whole
  *       execution: it reads the state, calls the worker, and computes the next deadline.
  *   <li>If the worker throws, {@link ScheduledTask#afterFailure} chooses the time of the retry, or gives up.
- *   <li>{@link #collectResults} buffers the result. The next exchange carries it to the roster, which commits it. A retry
- *       is only another deadline, so it begins at the first step.
+ *   <li>{@link #collectResults} buffers the result. The next exchange carries it to the roster, which commits it. A
+ *       retry is only another deadline, so it begins at the first step.
  * </ol>
  *
- * <p>A message takes the same path, but {@link MessageTask#afterFailure} chooses between a retry and a dead letter. If a
- * {@code call} waits for a thread, the next free thread goes to its worker, within the {@link CallBudget}.
+ * <p>A message takes the same path, but {@link MessageTask#afterFailure} chooses between a retry and a dead letter. If
+ * a {@code call} waits for a thread, the next free thread goes to its worker, within the {@link CallBudget}.
  *
- * <p>One thread runs all {@linkplain #step steps}, and sleeps in between until a deadline or an event. Any thread may call the other methods that
- * are not private. Durations use {@code Math.abs}, because the wall clock can step back.
+ * <p>One thread runs all {@linkplain #step steps}, and sleeps in between until a deadline or an event. Any thread may
+ * call the other methods that are not private. Durations use {@code Math.abs}, because the wall clock can step back.
  */
 public final class TurnLoop<S> {
     private static final long RECHECK_MILLIS = 20;
 
-    /** No answer counts while the permit is pending, so a stopping instance repeats its deliveries only at this interval. */
+    /**
+     * No answer counts while the permit is pending, so a stopping instance repeats its deliveries only at this
+     * interval.
+     */
     private static final long PENDING_RETRY_MILLIS = 1_000;
 
     /** The interval at which timeouts are enforced and metrics are updated. */
@@ -169,8 +172,9 @@ public final class TurnLoop<S> {
     }
 
     /**
-     * Results normally wait until the gate opens. But an instance that stops may never get its permit back, and its rosters can outlive it. So it
-     * delivers its results without asking for turns. That is as safe as an exchange that the network has delayed: the roster checks the tokens.
+     * Results normally wait until the gate opens. But an instance that stops may never get its permit back, and its
+     * rosters can outlive it. So it delivers its results without asking for turns. That is as safe as an exchange that
+     * the network has delayed: the roster checks the tokens.
      */
     private long stepWhileClosed(long now) {
         links.refreshLocally();
@@ -236,7 +240,9 @@ public final class TurnLoop<S> {
         return left;
     }
 
-    /** If turns wait for connections, one call at a time can still run, because calls have their own lane at the pool. */
+    /**
+     * If turns wait for connections, one call at a time can still run, because calls have their own lane at the pool.
+     */
     private boolean mayCallExceedCapacity() {
         // Calls also pull overdue turns forward, and those would use up the capacity for good
         return executor.hasSpareThread(links)
@@ -345,7 +351,10 @@ public final class TurnLoop<S> {
         }
     }
 
-    /** The roster keeps the watcher until the next exchange. So the watcher must not refer to the exchange, which holds all results. */
+    /**
+     * The roster keeps the watcher until the next exchange. So the watcher must not refer to the exchange, which holds
+     * all results.
+     */
     private Exchange.Watcher watcher(RosterLink link, long tokenOfExchange) {
         return new Exchange.Watcher() {
             @Override
@@ -481,7 +490,10 @@ public final class TurnLoop<S> {
         events.start();
     }
 
-    /** Handles only the mailboxes in which a {@code call} waits. For the time before {@link #takeTurns}, and after the turns have ended. */
+    /**
+     * Handles only the mailboxes in which a {@code call} waits. For the time before {@link #takeTurns}, and after the
+     * turns have ended.
+     */
     public void answerCallsOnly() {
         events.execute(() -> {
             phase = phase.answerCallsOnly();
@@ -506,8 +518,8 @@ public final class TurnLoop<S> {
     }
 
     /**
-     * Notes that the application has begun to stop. Turns go on, but may now fail because their beans have stopped. Such a failure does not count,
-     * and the next owner repeats the turn.
+     * Notes that the application has begun to stop. Turns go on, but may now fail because their beans have stopped.
+     * Such a failure does not count, and the next owner repeats the turn.
      */
     public void beginStop() {
         events.execute(() -> phase = phase.beginStop());

@@ -26,7 +26,10 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.util.ErrorHandler;
 
-/** Starts and stops the turns of one kind at this instance. It assembles the {@link TurnLoop}, which does the work. Thread-safe. */
+/**
+ * Starts and stops the turns of one kind at this instance. It assembles the {@link TurnLoop}, which does the work.
+ * Thread-safe.
+ */
 public final class TurnLoopLifecycle<S> {
     /** The name of the Hazelcast map in which the instances share their {@link RateLimit}. */
     public static final String RATES = "rates";

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.slf4j.MDC;
 
-/** Shows the attempts of a kind to the tools of the application: as observations, in the MDC, and in the log if they fail. Thread-safe. */
+/**
+ * Shows the attempts of a kind to the tools of the application: as observations, in the MDC, and in the log if they
+ * fail. Thread-safe.
+ */
 public final class TurnObserver {
     /** Micrometer makes timers of this name, so it must differ from the meters of {@link KindMetrics}. */
     private static final String OBSERVATION = "dispatch.turn";
@@ -57,7 +60,9 @@ public final class TurnObserver {
         return traces;
     }
 
-    /** Makes the attempt exactly once, also if a handler of observations fails. Replaces the MDC of the calling thread. */
+    /**
+     * Makes the attempt exactly once, also if a handler of observations fails. Replaces the MDC of the calling thread.
+     */
     void observe(RunningTurn<?> turn) {
         MDC.setContextMap(Map.of(KIND, kind, NAME, turn.name(), TURN, turn.id()));
         try {

@@ -8,13 +8,17 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** What a worker has asked for during one attempt. Any thread may add follow-ups, such as a thread of a parallel stream. */
+/**
+ * What a worker has asked for during one attempt. Any thread may add follow-ups, such as a thread of a parallel stream.
+ */
 final class TurnRequests {
     // One exchange carries all follow-ups of a turn, and one transaction saves them
     static final int MAX_FOLLOW_UPS = 10_000;
     static final int MAX_FOLLOW_UP_BYTES = 16 << 20;
 
-    /** The follow-ups of all open requests, which no roster counts yet. It is static, like the heap that it describes. */
+    /**
+     * The follow-ups of all open requests, which no roster counts yet. It is static, like the heap that it describes.
+     */
     static final LongAdder BYTES_IN_PROCESS = new LongAdder();
 
     @Nullable
@@ -59,7 +63,9 @@ final class TurnRequests {
         }
     }
 
-    /** Returns a task that undoes all later requests. It keeps the {@link #retryDelay}, which is meant for a failure. */
+    /**
+     * Returns a task that undoes all later requests. It keeps the {@link #retryDelay}, which is meant for a failure.
+     */
     synchronized Runnable savepoint() {
         Duration savedDelay = delay;
         boolean savedFinishes = finishes;

@@ -21,8 +21,9 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 
 /**
- * Undoes {@code finish}, {@code next} and {@code afterTurn} of a try that fails inside the proxy of a worker or a job. Advice such as {@code @Retryable} catches that
- * failure, so the engine sees only one attempt, which succeeds. The next try also gets new copies of the state and the message.
+ * Undoes {@code finish}, {@code next} and {@code afterTurn} of a try that fails inside the proxy of a worker or a job.
+ * Advice such as {@code @Retryable} catches that failure, so the engine sees only one attempt, which succeeds. The next
+ * try also gets new copies of the state and the message.
  */
 public final class TurnRollbackInterceptor implements BeanPostProcessor {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);

@@ -8,7 +8,10 @@ import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.worker.Turn;
 import org.jspecify.annotations.Nullable;
 
-/** What an attempt does: a scheduled turn or a message. {@link RunningTurn} has all that the two share. Times are in epoch milliseconds. */
+/**
+ * What an attempt does: a scheduled turn or a message. {@link RunningTurn} has all that the two share. Times are in
+ * epoch milliseconds.
+ */
 sealed interface TurnTask<S> permits ScheduledTask, MessageTask {
 
     /** How an attempt ends. For the components, see {@code TurnResult}. */
@@ -22,7 +25,8 @@ sealed interface TurnTask<S> permits ScheduledTask, MessageTask {
     /**
      * Why an attempt has failed.
      *
-     * @param isAborted whether this instance has interrupted the attempt for a reason of its own, so that the worker is not to blame
+     * @param isAborted whether this instance has interrupted the attempt for a reason of its own, so that the worker is
+     *     not to blame
      * @param retryAt the time that the worker has chosen; null for the backoff
      */
     record Failure(

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
 /**
- * The threads that take the turns of one kind, and their queue. Short turns share a few threads, because waking a thread costs more
- * than such a turn. While turns are queued, the number of threads grows up to the limit of the kind. Only the thread of the {@link
- * TurnLoop} calls it.
+ * The threads that take the turns of one kind, and their queue. Short turns share a few threads, because waking a
+ * thread costs more than such a turn. While turns are queued, the number of threads grows up to the limit of the kind.
+ * Only the thread of the {@link TurnLoop} calls it.
  */
 final class TurnThreads {
     /** Threads are added if turns would stay in the queue for longer than this. */
@@ -49,12 +49,18 @@ final class TurnThreads {
     private final Runnable wakeLoop;
     private double nanosPerTurn = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Begins small, so the first guess and the slow first turns soon stop counting. Otherwise a new instance would fetch tiny batches for seconds. */
+    /**
+     * Begins small, so the first guess and the slow first turns soon stop counting. Otherwise a new instance would
+     * fetch tiny batches for seconds.
+     */
     private double averagedTurns = 2;
 
     private long endedAt;
 
-    /** {@code wakeLoop} is called when a thread has no more turns, and when an attempt ends with an {@linkplain RunningTurn#isUrgent urgent} result. */
+    /**
+     * {@code wakeLoop} is called when a thread has no more turns, and when an attempt ends with an
+     * {@linkplain RunningTurn#isUrgent urgent} result.
+     */
     TurnThreads(int limit, Executor threads, PoolLimit pools, Runnable wakeLoop) {
         this.pools = pools;
         this.limit = limit;
@@ -85,8 +91,8 @@ final class TurnThreads {
     }
 
     /**
-     * Gives each long turn a thread. Doubles the number of threads if short turns would wait for long, or if no turn has ended for long. Returns whether turns still wait
-     * for threads that can be added.
+     * Gives each long turn a thread. Doubles the number of threads if short turns would wait for long, or if no turn
+     * has ended for long. Returns whether turns still wait for threads that can be added.
      */
     boolean grow(long now) {
         int count = queuedCount.get() - starting.get();

@@ -9,8 +9,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Holds turns back until the store knows that they begin. If such a turn then crashes all instances, the next load counts that crash. The
- * wait is short, because turns must go on without the store. Only the thread of the {@link TurnLoop} calls it.
+ * Holds turns back until the store knows that they begin. If such a turn then crashes all instances, the next load
+ * counts that crash. The wait is short, because turns must go on without the store. Only the thread of the
+ * {@link TurnLoop} calls it.
  */
 final class UnrecordedTurns {
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -95,7 +95,10 @@ public record WorkerKind<S>(
                 new Jobs(Map.copyOf(knownJobs), startedAt));
     }
 
-    /** Whether the workers are recurring jobs. A job that has used up its attempts skips its turn, while another worker is paused. */
+    /**
+     * Whether the workers are recurring jobs. A job that has used up its attempts skips its turn, while another worker
+     * is paused.
+     */
     public boolean isRecurring() {
         return jobs != null;
     }
@@ -131,7 +134,8 @@ public record WorkerKind<S>(
     /**
      * Encodes a message, with a new id and the trace of the calling thread.
      *
-     * @throws IllegalArgumentException if the name or the key is invalid, if this kind does not receive the message, or if the message is inexact or too large
+     * @throws IllegalArgumentException if the name or the key is invalid, if this kind does not receive the message, or
+     *     if the message is inexact or too large
      */
     public Message newMessage(String workerName, WorkerMessage<S> message, long now, Message.@Nullable Caller caller) {
         Objects.requireNonNull(message, "The message is null");
@@ -165,7 +169,10 @@ public record WorkerKind<S>(
         return key;
     }
 
-    /** Returns the worker that a message creates for an unknown name; null if it creates none. Throws what the codec or the application throws. */
+    /**
+     * Returns the worker that a message creates for an unknown name; null if it creates none. Throws what the codec or
+     * the application throws.
+     */
     public @Nullable NewWorker initialWorker(String workerName, long now) {
         S state = receives() ? receiver().initial(workerName) : null;
         return state == null

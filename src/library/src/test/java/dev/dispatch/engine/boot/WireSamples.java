@@ -138,7 +138,9 @@ final class WireSamples {
         return roundTrip(sample, service::toBytes, bytes -> service.toObject(new HeapData(bytes)));
     }
 
-    /** The bytes of a sample. If the reader disagrees with the writer, the result also shows what the reader has got. */
+    /**
+     * The bytes of a sample. If the reader disagrees with the writer, the result also shows what the reader has got.
+     */
     private static <T> String roundTrip(T sample, Function<T, byte[]> writer, Function<byte[], T> reader) {
         byte[] bytes = writer.apply(sample);
         String written = HexFormat.of().formatHex(bytes);

@@ -25,7 +25,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** When a caller trusts a reply, and when it gives up. The tests play the part of the roster, and waits take no real time. */
+/**
+ * When a caller trusts a reply, and when it gives up. The tests play the part of the roster, and waits take no real
+ * time.
+ */
 class ReplyWaiterTests {
     private final FakeCluster cluster = new FakeCluster();
     private final RosterClient rosters = mock();

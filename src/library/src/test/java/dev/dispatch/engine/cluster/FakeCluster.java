@@ -41,7 +41,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** One instance with one stored roster, in the thread of the test. Commands run at once, and the test decides about their answers and the time. */
+/**
+ * One instance with one stored roster, in the thread of the test. Commands run at once, and the test decides about
+ * their answers and the time.
+ */
 public final class FakeCluster {
 
     public static final RosterId ROSTER = new RosterId("counters", 0);

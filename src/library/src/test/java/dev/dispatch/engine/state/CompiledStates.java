@@ -20,7 +20,9 @@ import tools.jackson.databind.json.JsonMapper;
 final class CompiledStates {
     private CompiledStates() {}
 
-    /** Runs a program of the JDK, and returns the classes that it has written to the directory, with those of the jars. */
+    /**
+     * Runs a program of the JDK, and returns the classes that it has written to the directory, with those of the jars.
+     */
     static URLClassLoader compile(Path directory, List<Path> jars, String program, String... arguments)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();

@@ -27,7 +27,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Data classes that Kotlin's compiler has made. The build copies that compiler and Jackson's module to {@code src/library/target/kotlin}. */
+/**
+ * Data classes that Kotlin's compiler has made. The build copies that compiler and Jackson's module to
+ * {@code src/library/target/kotlin}.
+ */
 @SuppressWarnings("NullAway.Init")
 @Nightly
 class KotlinStatesIT {

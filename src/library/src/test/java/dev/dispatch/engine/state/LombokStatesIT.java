@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The classes of an application with Lombok and Jackson 2, before and after it has followed each advice. The build copies
- * both libraries to {@code src/library/target/lombok}.
+ * The classes of an application with Lombok and Jackson 2, before and after it has followed each advice. The build
+ * copies both libraries to {@code src/library/target/lombok}.
  */
 @SuppressWarnings("NullAway.Init")
 @Nightly

@@ -59,7 +59,10 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The contract that each database of an application keeps: its users, schemas and bad days. {@link WorkerTableTests} has its rows. */
+/**
+ * The contract that each database of an application keeps: its users, schemas and bad days. {@link WorkerTableTests}
+ * has its rows.
+ */
 class ApplicationDatabaseTests {
     private static final RosterId SITES = new RosterId("sites", 5);
     private static final Duration SHORT = Duration.ofSeconds(1);

@@ -12,7 +12,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
-/** Forwards one connection to a database on loopback. It can stop amid what the client sends, as if the client were frozen. */
+/**
+ * Forwards one connection to a database on loopback. It can stop amid what the client sends, as if the client were
+ * frozen.
+ */
 final class FreezingProxy implements AutoCloseable {
     /** Of the database behind this proxy. */
     final String url;

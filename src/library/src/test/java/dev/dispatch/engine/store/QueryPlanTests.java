@@ -27,7 +27,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** PostgreSQL's work is linear also in tables that were almost empty when it analyzed them and first planned the statements. */
+/**
+ * PostgreSQL's work is linear also in tables that were almost empty when it analyzed them and first planned the
+ * statements.
+ */
 @Slow
 class QueryPlanTests {
     private static final RosterId MAILS = new RosterId("mails", 0);

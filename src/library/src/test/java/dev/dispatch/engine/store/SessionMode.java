@@ -23,7 +23,10 @@ enum SessionMode {
     SIMPLE_QUERIES,
     PGBOUNCER;
 
-    /** Reconnects a session in this mode, and returns the source for the store. Unlike a pool, the source resets nothing. */
+    /**
+     * Reconnects a session in this mode, and returns the source for the store. Unlike a pool, the source resets
+     * nothing.
+     */
     DataSource lend(SingleConnectionDataSource session) throws IOException, SQLException {
         String url = Objects.requireNonNull(session.getUrl());
         session.setUrl(

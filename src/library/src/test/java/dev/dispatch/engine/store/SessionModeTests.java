@@ -83,7 +83,9 @@ class SessionModeTests {
         assertThat(table.find(SITES, "Stale")).isEmpty();
     }
 
-    /** Within four runs, the text {@code exact_state} and the numbers of an ended worker are null in each combination. */
+    /**
+     * Within four runs, the text {@code exact_state} and the numbers of an ended worker are null in each combination.
+     */
     static WorkerSnapshot varied(String name, int run) {
         String state = run % 2 == 0 ? "{}" : "[\"\\u0000 it's ?; \\\\ é\"]";
         return WorkerTableTests.worker(name, run, state, null, run / 2 % 2 == 0 ? 0 : Long.MAX_VALUE - run);

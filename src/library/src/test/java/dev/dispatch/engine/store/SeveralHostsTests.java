@@ -133,7 +133,9 @@ public class SeveralHostsTests {
         }
     }
 
-    /** Each new connection begins with the dead host, and the store waits 10 s at most for a connection of a heartbeat. */
+    /**
+     * Each new connection begins with the dead host, and the store waits 10 s at most for a connection of a heartbeat.
+     */
     @Test
     @Nightly
     void storeGivesUpADeadMysqlHostInTimeByDefault() throws IOException {

@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 /** The content of a simulated database, which has one cluster with one kind. */
 public final class SimulatedRows {
 
-    /** The way of one instance to the database. Both methods block, run the transaction atomically, and can throw a {@link StoreException}. */
+    /**
+     * The way of one instance to the database. Both methods block, run the transaction atomically, and can throw a
+     * {@link StoreException}.
+     */
     public interface Connection {
 
         <T> T read(Function<SimulatedRows, T> transaction);

@@ -287,7 +287,9 @@ class WorkerStoreTests {
                 sql.queryForObject("SELECT count(*) FROM dispatch_workers WHERE ended_at IS NULL", Integer.class));
     }
 
-    /** Takes a step a second after the last. It loads the missing rosters, checks for lost rows, and saves all changes. */
+    /**
+     * Takes a step a second after the last. It loads the missing rosters, checks for lost rows, and saves all changes.
+     */
     private void review() {
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());
         loop.step(false);

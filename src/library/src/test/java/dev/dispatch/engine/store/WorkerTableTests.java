@@ -539,7 +539,9 @@ class WorkerTableTests {
         assertThat(Objects.requireNonNull(task.failure()).message()).startsWith("no\uFFFDanswer ");
     }
 
-    /** The names of the devices for which the SQL of the guide finds the address. H2 has no functions that read JSON. */
+    /**
+     * The names of the devices for which the SQL of the guide finds the address. H2 has no functions that read JSON.
+     */
     private List<String> queryAsInTheGuide() throws IOException {
         if (database == TestDatabase.H2) {
             return new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_workers", String.class);

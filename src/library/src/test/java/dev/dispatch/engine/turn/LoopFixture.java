@@ -54,7 +54,10 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A turn loop with real rosters and a manual clock. Its receiver appends each note to the state. Set the fields before {@link #start}. */
+/**
+ * A turn loop with real rosters and a manual clock. Its receiver appends each note to the state. Set the fields before
+ * {@link #start}.
+ */
 final class LoopFixture {
     static final int ROSTER = 7;
 

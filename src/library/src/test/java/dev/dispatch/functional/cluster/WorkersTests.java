@@ -36,7 +36,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.sqlite.SQLiteDataSource;
 
-/** Several instances of an application with workers of its own, which share this process and find each other on loopback. */
+/**
+ * Several instances of an application with workers of its own, which share this process and find each other on
+ * loopback.
+ */
 @Slow
 class WorkersTests {
     record Counter(int turns) {}

@@ -58,7 +58,10 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Messages between real instances. Each test follows one cluster through its life, because the starts take most of the time. */
+/**
+ * Messages between real instances. Each test follows one cluster through its life, because the starts take most of the
+ * time.
+ */
 @Slow
 class MessagesInClusterTests {
     private static final String STORE = "--dispatch.store.type=application";

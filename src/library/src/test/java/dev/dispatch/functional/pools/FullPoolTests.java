@@ -137,7 +137,10 @@ class FullPoolTests {
         return workers(instance, "accounts");
     }
 
-    /** Runs each request in a read-only transaction, all at once. The first requests wait until they hold the whole pool. */
+    /**
+     * Runs each request in a read-only transaction, all at once. The first requests wait until they hold the whole
+     * pool.
+     */
     private static List<String> failuresOf(ApplicationContext instance, int requests, IntConsumer request) {
         TransactionTemplate transaction = transactionsOf(instance);
         transaction.setReadOnly(true);

@@ -62,8 +62,8 @@ class SecondConnectionTests {
     private final AtomicInteger pastFirstQuery = new AtomicInteger();
 
     /**
-     * The gate begins to track connections only when a turn has had to wait. These turns have their own kind, because the
-     * gate expects the next turns of a kind to behave like those that have just ended.
+     * The gate begins to track connections only when a turn has had to wait. These turns have their own kind, because
+     * the gate expects the next turns of a kind to behave like those that have just ended.
      */
     @BeforeEach
     void holdEightOfTenConnectionsAndLetTurnsWait() throws SQLException {

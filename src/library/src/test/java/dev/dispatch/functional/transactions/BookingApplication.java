@@ -21,7 +21,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Books visits in transactions, of which a fifth roll back, and sends a reminder for each. Runs in a process of its own. */
+/**
+ * Books visits in transactions, of which a fifth roll back, and sends a reminder for each. Runs in a process of its
+ * own.
+ */
 @EnableAutoConfiguration
 class BookingApplication {
 

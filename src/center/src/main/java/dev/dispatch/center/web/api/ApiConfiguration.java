@@ -23,8 +23,8 @@ record ApiConfiguration(JsonMapper mapper) implements WebMvcConfigurer {
     }
 
     /**
-     * Registers only the converters that are used. By default, Spring also prepares XML and YAML, because the API description brings
-     * libraries for them.
+     * Registers only the converters that are used. By default, Spring also prepares XML and YAML, because the API
+     * description brings libraries for them.
      */
     @Override
     public void configureMessageConverters(HttpMessageConverters.ServerBuilder builder) {
@@ -34,7 +34,9 @@ record ApiConfiguration(JsonMapper mapper) implements WebMvcConfigurer {
                 .addCustomConverter(new ResourceHttpMessageConverter()); // SBOM
     }
 
-    /** Rejects numbers and booleans where a text is expected. The other rules are properties of {@code spring.jackson}. */
+    /**
+     * Rejects numbers and booleans where a text is expected. The other rules are properties of {@code spring.jackson}.
+     */
     @Bean
     static JsonMapperBuilderCustomizer strictTexts() {
         return mapper -> mapper.withCoercionConfig(

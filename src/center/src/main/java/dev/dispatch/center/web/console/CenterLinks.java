@@ -25,7 +25,10 @@ record CenterLinks(Centers centers) {
                 .toList();
     }
 
-    /** Replaces a loopback address and the address of {@code self} by the host of the request: that center runs on the same machine. */
+    /**
+     * Replaces a loopback address and the address of {@code self} by the host of the request: that center runs on the
+     * same machine.
+     */
     static String reachable(String url, String self, String host) {
         String other = URI.create(url).getHost();
         boolean here = IP_ADDRESS.matcher(other).matches()

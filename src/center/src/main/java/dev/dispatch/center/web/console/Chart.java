@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  *
  * @param top the value at the upper edge; the lower edge is 0
  * @param summary the text alternative
- * @param lines the line of the cluster if there are several centers, then one for each center; none as long as there are no samples
+ * @param lines the line of the cluster if there are several centers, then one for each center; none as long as there
+ *     are no samples
  */
 record Chart(String id, String title, TimeAxis axis, String top, String summary, List<Line> lines) {
     private static final int WIDTH = 360;
@@ -74,7 +75,10 @@ record Chart(String id, String title, TimeAxis axis, String top, String summary,
         }
     }
 
-    /** A window or a reading. Its total of heroes is not the sum of its samples, which misses the heroes that are moving. */
+    /**
+     * A window or a reading. Its total of heroes is not the sum of its samples, which misses the heroes that are
+     * moving.
+     */
     private record Moment(double heroes, List<Sample> samples) {
 
         double total(Metric metric) {
@@ -109,7 +113,9 @@ record Chart(String id, String title, TimeAxis axis, String top, String summary,
                 .toList();
     }
 
-    /** What is known of each second that has a point. Readings replace the samples of the windows that end between them. */
+    /**
+     * What is known of each second that has a point. Readings replace the samples of the windows that end between them.
+     */
     private static NavigableMap<Long, Moment> moments(
             TimeAxis axis, Map<Long, List<Sample>> byWindow, Map<Long, Long> totals, List<Reading> readings) {
         NavigableMap<Long, Moment> moments = new TreeMap<>();

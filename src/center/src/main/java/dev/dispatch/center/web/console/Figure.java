@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 
-/** A number of superheroes that the page shows as it is, such as their wins. The list follows from the definition of their state. */
+/**
+ * A number of superheroes that the page shows as it is, such as their wins. The list follows from the definition of
+ * their state.
+ */
 public record Figure(String field, String title, ToLongFunction<Superhero> number) {
     private static final Map<String, String> TITLES = Map.of("fightsWon", "Wins", "fightsLost", "Losses");
     private static final Set<String> WITH_MARKUP = Set.of("health", "activity", "winRate");

@@ -65,8 +65,8 @@ record FormController(
     }
 
     /**
-     * Plans the termination of a selection: with {@code all=true} the superheroes that match {@code search}; else {@code hero},
-     * from the button of a row; else every selected {@code name}.
+     * Plans the termination of a selection: with {@code all=true} the superheroes that match {@code search}; else
+     * {@code hero}, from the button of a row; else every selected {@code name}.
      */
     @PostMapping("/terminations")
     ResponseEntity<Void> terminate(@RequestParam MultiValueMap<String, String> form) {
@@ -124,8 +124,8 @@ record FormController(
     }
 
     /**
-     * Answers while this center shuts down, so it cannot redirect to itself. A page with scripts stays, and reconnects to another center by
-     * itself. Without scripts, the browser is redirected to another center if there is one.
+     * Answers while this center shuts down, so it cannot redirect to itself. A page with scripts stays, and reconnects
+     * to another center by itself. Without scripts, the browser is redirected to another center if there is one.
      */
     private Object leave(FlashMessage flash) {
         String accepted = request.getHeader(HttpHeaders.ACCEPT);
@@ -147,7 +147,10 @@ record FormController(
         return FormRedirect.seeOther(FormRedirect.addressOf(request));
     }
 
-    /** Runs an action, and redirects to the page of its form with a message. If the action fails, the form keeps the typed name. */
+    /**
+     * Runs an action, and redirects to the page of its form with a message. If the action fails, the form keeps the
+     * typed name.
+     */
     private ResponseEntity<Void> redirect(Supplier<FlashMessage> action, String typed) {
         try {
             return redirect(action.get());

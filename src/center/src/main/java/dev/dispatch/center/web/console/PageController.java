@@ -39,7 +39,10 @@ record PageController(Sections sections, AuditTrail trail, Cookies cookies) {
         return "index";
     }
 
-    /** Returns the model of the table; only its topic while the registry is unavailable, so that the other sections are shown. */
+    /**
+     * Returns the model of the table; only its topic while the registry is unavailable, so that the other sections are
+     * shown.
+     */
     private Map<String, Object> heroes(HeroView view) {
         Section heroes = Section.heroes(view);
         try {
@@ -84,7 +87,9 @@ record PageController(Sections sections, AuditTrail trail, Cookies cookies) {
         return FlashMessage.receive(cookies);
     }
 
-    /** Sends the CSRF cookie now: the response of a long page may be committed before its first form needs the token. */
+    /**
+     * Sends the CSRF cookie now: the response of a long page may be committed before its first form needs the token.
+     */
     @ModelAttribute
     void csrf(CsrfToken token) {
         token.getToken();

@@ -13,7 +13,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** Finds the city from which a hero has just moved. The heroes of a roster move together, so one lookup serves all of them. Thread-safe. */
+/**
+ * Finds the city from which a hero has just moved. The heroes of a roster move together, so one lookup serves all of
+ * them. Thread-safe.
+ */
 @Component
 class RecentMoves {
 

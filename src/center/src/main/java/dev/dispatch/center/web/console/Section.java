@@ -20,14 +20,15 @@ import java.util.stream.Collectors;
 import org.springframework.web.util.UriUtils;
 
 /**
- * A part of a page that is kept up to date. One template renders it in the page and in each push. Sections with the same topic are
- * the same.
+ * A part of a page that is kept up to date. One template renders it in the page and in each push. Sections with the
+ * same topic are the same.
  *
  * <p>All viewers share one rendering and one compression, so a section has no CSRF token or preferences.
  *
  * @param id of its element; also the name of its template and the first part of its topic
  * @param query of its topic in canonical form; empty if it has none
- * @param queriesMembers whether it queries other members, which can take ten seconds. Other sections read local data or give up quickly
+ * @param queriesMembers whether it queries other members, which can take ten seconds. Other sections read local data or
+ *     give up quickly
  * @param content reads the variables of its template
  */
 public record Section(
@@ -57,7 +58,9 @@ public record Section(
         return Map.of("charts", Chart.all(timeline, from.readings().take(count, timeline)));
     }
 
-    /** The total is in this section, so that it is always the sum of the cards. The table is pushed at other moments. */
+    /**
+     * The total is in this section, so that it is always the sum of the cards. The table is pushed at other moments.
+     */
     private static Map<String, Object> centers(Sections from) {
         // First, so that a frozen center delays both queries at once
         CompletableFuture<Falls> falls = from.history().falls();
@@ -73,7 +76,9 @@ public record Section(
                 "shortage", gate.hasEnoughInstances() ? "" : gate.shortage());
     }
 
-    /** The text after the total, which explains why the total drops. Covers the time of the charts; empty without falls. */
+    /**
+     * The text after the total, which explains why the total drops. Covers the time of the charts; empty without falls.
+     */
     private static String describe(Falls falls) {
         return falls.count() == 0
                 ? ""
@@ -117,7 +122,8 @@ public record Section(
     /**
      * The section of a topic. The query of the topic need not be canonical.
      *
-     * @throws IllegalArgumentException if the topic does not exist or its query is malformed; the message says what is allowed
+     * @throws IllegalArgumentException if the topic does not exist or its query is malformed; the message says what is
+     *     allowed
      */
     public static Section ofTopic(String topic) {
         String[] parts = topic.split("\\?", 2);

@@ -18,7 +18,9 @@ import java.util.HashMap;
 import java.util.Map;
 import org.springframework.stereotype.Component;
 
-/** Queries and renders the sections of pages. Each {@link Section} reads its content from the components of this record. */
+/**
+ * Queries and renders the sections of pages. Each {@link Section} reads its content from the components of this record.
+ */
 @Component
 public record Sections(
         Centers centers,

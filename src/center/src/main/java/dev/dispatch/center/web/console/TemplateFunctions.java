@@ -14,8 +14,8 @@ final class TemplateFunctions {
     private static final int COLOURS = 8;
 
     /**
-     * The CSS class with the colour of a city, the same on every page of every center. Neighbours in the list of cities differ.
-     * Two cities may share a colour, because the name is always shown beside it.
+     * The CSS class with the colour of a city, the same on every page of every center. Neighbours in the list of cities
+     * differ. Two cities may share a colour, because the name is always shown beside it.
      */
     public static String cityClass(String city) {
         int place = City.place(city);
@@ -35,7 +35,10 @@ final class TemplateFunctions {
         return HeroPath.ofPage(name);
     }
 
-    /** A sentence as HTML, in which names that are written from right to left do not reorder the rest. Null names are ignored. */
+    /**
+     * A sentence as HTML, in which names that are written from right to left do not reorder the rest. Null names are
+     * ignored.
+     */
     public static String isolate(String sentence, List<@Nullable String> names) {
         if (names.isEmpty()) {
             return HtmlUtils.htmlEscape(sentence, "UTF-8");

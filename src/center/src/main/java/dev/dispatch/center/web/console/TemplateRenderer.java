@@ -34,7 +34,10 @@ class TemplateRenderer {
         return engine.process(template, context);
     }
 
-    /** The HTML of a row of the table, which calls this. Rows are cached, because most of them are the same at the next refresh. */
+    /**
+     * The HTML of a row of the table, which calls this. Rows are cached, because most of them are the same at the next
+     * refresh.
+     */
     public String html(HeroTable.Row row) {
         // a planned termination can list hundreds of names, too many for the key of a cache
         return row.ending() == null ? rows.get(row) : render(row);

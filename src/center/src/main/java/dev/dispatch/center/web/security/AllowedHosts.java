@@ -34,8 +34,8 @@ public class AllowedHosts {
     }
 
     /**
-     * Whether a request addresses an IP address, a loopback name, a configured name, that of the public URL, that of the bind address or that
-     * of this machine.
+     * Whether a request addresses an IP address, a loopback name, a configured name, that of the public URL, that of
+     * the bind address or that of this machine.
      */
     boolean allow(HttpServletRequest request) {
         String name = request.getServerName();

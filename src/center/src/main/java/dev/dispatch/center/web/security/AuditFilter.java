@@ -13,7 +13,9 @@ import org.springframework.security.web.csrf.CsrfFilter;
 import org.springframework.security.web.util.matcher.RequestMatcher;
 import org.springframework.web.filter.OncePerRequestFilter;
 
-/** Adds refused requests, and changes by the actuator, to the audit trail; the controllers and logins add the others. */
+/**
+ * Adds refused requests, and changes by the actuator, to the audit trail; the controllers and logins add the others.
+ */
 class AuditFilter extends OncePerRequestFilter {
     /** The attribute of a request that says why it was refused, if the status does not. */
     static final String REASON = AuditFilter.class.getName() + ".reason";

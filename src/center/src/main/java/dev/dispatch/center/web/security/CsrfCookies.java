@@ -18,8 +18,8 @@ import org.springframework.security.web.csrf.XorCsrfTokenRequestAttributeHandler
 import org.springframework.stereotype.Component;
 
 /**
- * Keeps CSRF tokens in cookies, so that every center of a host accepts the forms of the others. Each token has a cookie of its own: pages that
- * a browser opens at once each get a token, and none replaces that of another page.
+ * Keeps CSRF tokens in cookies, so that every center of a host accepts the forms of the others. Each token has a cookie
+ * of its own: pages that a browser opens at once each get a token, and none replaces that of another page.
  */
 @Component
 record CsrfCookies(Cookies cookies) implements CsrfTokenRepository {

@@ -27,13 +27,15 @@ import org.springframework.web.filter.OncePerRequestFilter;
 import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 
 /**
- * Refuses requests for foreign hosts (DNS rebinding), and changes and WebSocket handshakes from pages of other origins. Browsers send
- * {@code Origin} with all such requests; those without come from programs, or through a proxy that drops it.
+ * Refuses requests for foreign hosts (DNS rebinding), and changes and WebSocket handshakes from pages of other origins.
+ * Browsers send {@code Origin} with all such requests; those without come from programs, or through a proxy that drops
+ * it.
  *
- * <p>After a failover, a page sends requests to a center of another origin. That center accepts them if the page's center is known, or was
- * known at a request within the last day. If not, the page proves by its CSRF token that a center of this host served it: cookies are shared
- * by all ports of a host, and scripts cannot read the token's cookie. That is needed after a restart of the whole cluster, and at every
- * failover of a page that was opened by another name than the center's URL has, such as 127.0.0.1 instead of localhost.
+ * <p>After a failover, a page sends requests to a center of another origin. That center accepts them if the page's
+ * center is known, or was known at a request within the last day. If not, the page proves by its CSRF token that a
+ * center of this host served it: cookies are shared by all ports of a host, and scripts cannot read the token's cookie.
+ * That is needed after a restart of the whole cluster, and at every failover of a page that was opened by another name
+ * than the center's URL has, such as 127.0.0.1 instead of localhost.
  */
 class HostAndOriginFilter extends OncePerRequestFilter {
     private static final String BEHIND_PROXY = " Behind a proxy: it must pass the header Host on";
@@ -47,7 +49,9 @@ class HostAndOriginFilter extends OncePerRequestFilter {
     private final CsrfCookies tokens;
     private final @Nullable PortRange publishedPorts;
     private final Map<String, Bucket> logged = new ConcurrentHashMap<>();
-    /** When a page of each center last sent a request, by the center's URL. Entries outlive their center; there are few. */
+    /**
+     * When a page of each center last sent a request, by the center's URL. Entries outlive their center; there are few.
+     */
     private final Map<String, Instant> lastRequests = new ConcurrentHashMap<>();
 
     HostAndOriginFilter(AllowedHosts hosts, Centers centers, CsrfCookies tokens, CenterProperties properties) {
@@ -77,7 +81,9 @@ class HostAndOriginFilter extends OncePerRequestFilter {
 
     private record Refusal(HttpStatus status, String reason) {}
 
-    /** Returns why a request is refused, which is mostly because of a proxy with wrong settings; null if it is allowed. */
+    /**
+     * Returns why a request is refused, which is mostly because of a proxy with wrong settings; null if it is allowed.
+     */
     private @Nullable Refusal refusal(HttpServletRequest request) {
         String prefix = request.getHeader("X-Forwarded-Prefix");
         String origin = request.getHeader(HttpHeaders.ORIGIN);
@@ -166,8 +172,8 @@ class HostAndOriginFilter extends OncePerRequestFilter {
     }
 
     /**
-     * Whether the accepted {@code Origin} of a form makes a CSRF token needless. Not for logins on this host: their token also shows that the
-     * browser accepts cookies.
+     * Whether the accepted {@code Origin} of a form makes a CSRF token needless. Not for logins on this host: their
+     * token also shows that the browser accepts cookies.
      */
     static boolean replacesToken(HttpServletRequest request) {
         String origin = request.getHeader(HttpHeaders.ORIGIN);

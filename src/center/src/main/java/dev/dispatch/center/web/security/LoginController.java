@@ -38,7 +38,10 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.server.ResponseStatusException;
 import org.springframework.web.util.UriUtils;
 
-/** Shows the login page, leads to it and back again. Spring Security's filters handle its form and the logout, and call the handlers here. */
+/**
+ * Shows the login page, leads to it and back again. Spring Security's filters handle its form and the logout, and call
+ * the handlers here.
+ */
 @Page
 record LoginController(
         DispatchProperties properties,

@@ -14,7 +14,10 @@ import org.springframework.security.web.context.HttpRequestResponseHolder;
 import org.springframework.security.web.context.SecurityContextRepository;
 import org.springframework.stereotype.Component;
 
-/** Keeps the roles and the name of a user in a cookie. A login survives the center that checked it, and a new password ends it. */
+/**
+ * Keeps the roles and the name of a user in a cookie. A login survives the center that checked it, and a new password
+ * ends it.
+ */
 @Component
 record LoginCookies(Cookies cookies) implements SecurityContextRepository {
     private static final String PURPOSE = "login";

@@ -21,8 +21,8 @@ import org.springframework.util.ConcurrentLruCache;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Slows down guessing of the password: after too many failures of one address, or of all addresses together, further logins get
- * status 429 without a look at their password. Requests with a login cookie are not affected.
+ * Slows down guessing of the password: after too many failures of one address, or of all addresses together, further
+ * logins get status 429 without a look at their password. Requests with a login cookie are not affected.
  *
  * <p>After 50 failed logins from one address, a center allows one attempt every 10 s from there. After 500 from all
  * addresses, it allows one a second in total.

@@ -41,8 +41,8 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
 /**
- * Logins of browsers at the identity providers of Spring's properties. Fetches the metadata of a provider at its first login, so that a
- * provider that is down stops neither the start nor logins at others.
+ * Logins of browsers at the identity providers of Spring's properties. Fetches the metadata of a provider at its first
+ * login, so that a provider that is down stops neither the start nor logins at others.
  */
 @Component
 @ConditionalOnOAuth2ClientRegistrationProperties
@@ -97,7 +97,10 @@ class OidcLogin implements ClientRegistrationRepository {
         return new OAuth2UserRequest(provider, request.getAccessToken(), request.getAdditionalParameters());
     }
 
-    /** @throws OAuth2AuthenticationException if the provider does not answer, or if another login waits for its answer: that uses one thread only */
+    /**
+     * @throws OAuth2AuthenticationException if the provider does not answer, or if another login waits for its answer:
+     *     that uses one thread only
+     */
     @Override
     public @Nullable ClientRegistration findByRegistrationId(String id) {
         ClientRegistration provider = known.get(id);

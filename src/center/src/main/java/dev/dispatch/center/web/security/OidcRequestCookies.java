@@ -25,8 +25,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Keeps the request to an identity provider in a cookie until the provider sends the browser back. Each request has a cookie of its own, so
- * that several tabs can log in at once.
+ * Keeps the request to an identity provider in a cookie until the provider sends the browser back. Each request has a
+ * cookie of its own, so that several tabs can log in at once.
  */
 record OidcRequestCookies(Cookies cookies) implements AuthorizationRequestRepository<OAuth2AuthorizationRequest> {
     /** The parameter and attribute for the page to which the login leads. */

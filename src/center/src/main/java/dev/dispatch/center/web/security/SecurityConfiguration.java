@@ -61,8 +61,8 @@ import org.springframework.security.web.util.matcher.RequestMatcher;
 import org.springframework.web.filter.RequestContextFilter;
 
 /**
- * Lets everybody read heroes, centers and events; with a password set, only a {@link Role#DISPATCHER} may change anything. The server
- * keeps no sessions, so that every center accepts the forms and logins of every other.
+ * Lets everybody read heroes, centers and events; with a password set, only a {@link Role#DISPATCHER} may change
+ * anything. The server keeps no sessions, so that every center accepts the forms and logins of every other.
  *
  * <p>The content security policy allows only the center's own scripts, and no frames. A center also bounds the size of
  * requests, and disconnects stalled clients. Requests for pages beyond the first 1,000 heroes run one at a time, so
@@ -145,7 +145,8 @@ class SecurityConfiguration {
     }
 
     /**
-     * Accepts the login of a browser for reads: other sites cannot see the answer. If monitoring is open, everybody else is a monitor.
+     * Accepts the login of a browser for reads: other sites cannot see the answer. If monitoring is open, everybody
+     * else is a monitor.
      */
     private void identifyReader(ServletRequest request, ServletResponse response, FilterChain chain)
             throws IOException, ServletException {
@@ -230,7 +231,9 @@ class SecurityConfiguration {
         return new AndRequestMatcher(READ, EndpointRequest.to(endpoints));
     }
 
-    /** Asks for HTTP Basic; scripts get an unknown scheme, so that the browser shows no dialog of its own over the page. */
+    /**
+     * Asks for HTTP Basic; scripts get an unknown scheme, so that the browser shows no dialog of its own over the page.
+     */
     private static void askForPassword(
             HttpServletRequest request, HttpServletResponse response, AuthenticationException exception)
             throws IOException {
@@ -284,7 +287,10 @@ class SecurityConfiguration {
         return SecurityObservationSettings.noObservations();
     }
 
-    /** Returns a service without users if no password is set; otherwise Spring Boot would create a user and log its password. */
+    /**
+     * Returns a service without users if no password is set; otherwise Spring Boot would create a user and log its
+     * password.
+     */
     @Bean
     static UserDetailsService users(DispatchProperties properties, PasswordEncoder passwords) {
         String password = properties.password();
@@ -296,7 +302,9 @@ class SecurityConfiguration {
                         .build());
     }
 
-    /** A fast hash: the password is a setting in plain text, and a slow hash would let attackers exhaust the processor. */
+    /**
+     * A fast hash: the password is a setting in plain text, and a slow hash would let attackers exhaust the processor.
+     */
     @Bean
     @SuppressWarnings("deprecation") // too weak for stored passwords
     static PasswordEncoder passwords() {
@@ -304,8 +312,8 @@ class SecurityConfiguration {
     }
 
     /**
-     * Accepts every hero's name in a URL. The defaults protect applications whose access rules parse URLs differently than their
-     * controllers; here both match the same parsed segments.
+     * Accepts every hero's name in a URL. The defaults protect applications whose access rules parse URLs differently
+     * than their controllers; here both match the same parsed segments.
      */
     @Bean
     static HttpFirewall firewall() {

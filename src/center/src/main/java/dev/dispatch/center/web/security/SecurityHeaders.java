@@ -51,8 +51,8 @@ record SecurityHeaders(AllowedHosts hosts, Centers centers) {
     }
 
     /**
-     * Returns the sources of the centers to which a page may fail over, each after a space: the known centers, and all ports of the
-     * host name of this request, for centers that start later. CSP sources cannot be IPv6 addresses.
+     * Returns the sources of the centers to which a page may fail over, each after a space: the known centers, and all
+     * ports of the host name of this request, for centers that start later. CSP sources cannot be IPv6 addresses.
      */
     private String otherCenters(HttpServletRequest request, String scheme) {
         String host = request.getServerName();

@@ -120,7 +120,10 @@ class DescribedRequestsTests {
         return program.send(method, url, request.body(), headers.toArray(String[]::new));
     }
 
-    /** The request that Swagger UI proposes, one with each allowed value of each parameter, and one with each allowed body. */
+    /**
+     * The request that Swagger UI proposes, one with each allowed value of each parameter, and one with each allowed
+     * body.
+     */
     private List<Request> requests(JsonNode operation) {
         JsonNode body = resolve(operation
                 .path("requestBody")

@@ -21,8 +21,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Programs that were written against a released version keep working: its calls, fields and metrics are still there.
- * 962c71c0 has the API and the metrics of bd7e38c7. 5d735c8a adds no metric.
- * 9ad7f5fa and a7887636 add nothing to 5d735c8a.
+ * 962c71c0 has the API and the metrics of bd7e38c7. 5d735c8a adds no metric. 9ad7f5fa and a7887636 add nothing to
+ * 5d735c8a.
  */
 @CenterTest
 @Slow

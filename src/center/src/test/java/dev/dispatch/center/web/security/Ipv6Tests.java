@@ -20,8 +20,8 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.TestPropertySource;
 
 /**
- * A center that listens on the IPv6 loopback address. On a random port: a browser that opens localhost would prefer it to that of a browser
- * test with the same port.
+ * A center that listens on the IPv6 loopback address. On a random port: a browser that opens localhost would prefer it
+ * to that of a browser test with the same port.
  */
 @CenterTest
 @TestPropertySource(properties = {"dispatch.bind-address=::1", "dispatch.cluster.members=[::1]:1"})

@@ -15,7 +15,10 @@ import java.security.cert.X509Certificate;
 import java.util.Date;
 import java.util.Set;
 
-/** A certificate that returns a given object as its public key. A parsed certificate always gets that object from the first provider. */
+/**
+ * A certificate that returns a given object as its public key. A parsed certificate always gets that object from the
+ * first provider.
+ */
 final class CertificateWithKey extends X509Certificate {
     private static final long serialVersionUID = 1;
 

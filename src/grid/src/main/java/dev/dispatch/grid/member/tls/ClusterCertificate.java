@@ -25,7 +25,9 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundleKey;
 import org.springframework.boot.ssl.SslStoreBundle;
 
-/** Turns the secret of a cluster into an Ed25519 key and a self-signed certificate, which are the same at all members. */
+/**
+ * Turns the secret of a cluster into an Ed25519 key and a self-signed certificate, which are the same at all members.
+ */
 final class ClusterCertificate {
     static final String ALIAS = "member";
 

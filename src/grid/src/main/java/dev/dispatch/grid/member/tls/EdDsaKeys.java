@@ -14,8 +14,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents one Ed25519 key to the TLS of the JDK, which ignores the key unless its algorithm is called "EdDSA". A key store would
- * return the key of the first security provider, and Bouncy Castle calls the algorithm "Ed25519".
+ * Presents one Ed25519 key to the TLS of the JDK, which ignores the key unless its algorithm is called "EdDSA". A key
+ * store would return the key of the first security provider, and Bouncy Castle calls the algorithm "Ed25519".
  */
 final class EdDsaKeys extends X509ExtendedKeyManager {
     private static final String TYPE = "EdDSA";

@@ -15,7 +15,10 @@ import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslStoreBundle;
 
-/** The key and the parameters of mutual TLS between members. Host names are not checked: each trusted key is a member. Thread-safe. */
+/**
+ * The key and the parameters of mutual TLS between members. Host names are not checked: each trusted key is a member.
+ * Thread-safe.
+ */
 public final class MemberTls {
     private static final String AES = "TLS_AES_128_GCM_SHA256";
     private static final String CHACHA = "TLS_CHACHA20_POLY1305_SHA256";
@@ -83,8 +86,9 @@ public final class MemberTls {
     }
 
     /**
-     * Java 17 is ten times as fast with AES as with ChaCha20, but only in code of its optimizing compiler. Without that compiler, AES is so
-     * slow that a migration delays heartbeats until members are lost. So such a member does not accept AES, if it has a choice.
+     * Java 17 is ten times as fast with AES as with ChaCha20, but only in code of its optimizing compiler. Without that
+     * compiler, AES is so slow that a migration delays heartbeats until members are lost. So such a member does not
+     * accept AES, if it has a choice.
      */
     static String[] ciphers(List<String> available, boolean hasFastAes) {
         Stream<String> wanted = hasFastAes || !available.contains(CHACHA) ? Stream.of(AES, CHACHA) : Stream.of(CHACHA);

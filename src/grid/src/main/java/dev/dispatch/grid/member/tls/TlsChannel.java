@@ -26,8 +26,8 @@ import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
 
 /**
- * TLS on one connection between members: a handler at the socket's end of each of Hazelcast's two pipelines. The pipelines run on different
- * threads, and wake each other during the handshake.
+ * TLS on one connection between members: a handler at the socket's end of each of Hazelcast's two pipelines. The
+ * pipelines run on different threads, and wake each other during the handshake.
  *
  * <p>Hazelcast's own TLS is not open source, so this class uses the JDK's {@code SSLEngine}.
  */
@@ -90,7 +90,10 @@ public final class TlsChannel {
         channel.outboundPipeline().wakeup();
     }
 
-    /** Ends a failed handshake at once. The socket closes only when both I/O threads wake, and the peer would take this member for frozen. */
+    /**
+     * Ends a failed handshake at once. The socket closes only when both I/O threads wake, and the peer would take this
+     * member for frozen.
+     */
     private void abortHandshake(Throwable failure) {
         try {
             if (!established) {
@@ -206,7 +209,10 @@ public final class TlsChannel {
             }
         }
 
-        /** Blocks while the handshake waits. The previous handler reports DIRTY meanwhile, which would keep the thread busy. */
+        /**
+         * Blocks while the handshake waits. The previous handler reports DIRTY meanwhile, which would keep the thread
+         * busy.
+         */
         private HandlerStatus encrypt() throws IOException {
             while (!isRunningTasks) {
                 if (!src.hasRemaining() && engine.getHandshakeStatus() != NEED_WRAP) {

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The frames that one partition thread sends to one partition thread of another member. The operation belongs to no partition, because Hazelcast
- * would drop it while that partition migrates. Only its packet names a partition, which selects the thread.
+ * The frames that one partition thread sends to one partition thread of another member. The operation belongs to no
+ * partition, because Hazelcast would drop it while that partition migrates. Only its packet names a partition, which
+ * selects the thread.
  */
 final class Batch extends Operation implements IdentifiedDataSerializable, AllowedDuringPassiveState {
     static final int FACTORY_ID = 4_900;

@@ -5,13 +5,19 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Lets a thread submit several processors as one batch. Without a scope, the first one would wake the partition thread, and often travel alone. */
+/**
+ * Lets a thread submit several processors as one batch. Without a scope, the first one would wake the partition thread,
+ * and often travel alone.
+ */
 public final class BatchScope {
     private static final ThreadLocal<@Nullable Set<Lane>> WAITING = new ThreadLocal<>();
 
     private BatchScope() {}
 
-    /** Runs code that submits processors, and then sends them. The code must not wait for their answers. Scopes can be nested. */
+    /**
+     * Runs code that submits processors, and then sends them. The code must not wait for their answers. Scopes can be
+     * nested.
+     */
     public static void run(Runnable submissions) {
         var unused = call(() -> {
             submissions.run();

@@ -69,7 +69,10 @@ sealed interface Frame {
             return new Response(id, Status.CONFIRMED, 0, null);
         }
 
-        /** The owner has made the change, but a backup has not replayed it. The caller gets the same exception as after a timeout. */
+        /**
+         * The owner has made the change, but a backup has not replayed it. The caller gets the same exception as after
+         * a timeout.
+         */
         static Response missedReplay(long id) {
             return new Response(
                     id, Status.FAILED, 0, new IndeterminateOperationStateException("A backup has missed the change"));

@@ -21,7 +21,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A processor whose caller waits for the answer of the owner, and for the confirmations of the backups. Thread-safe. */
+/**
+ * A processor whose caller waits for the answer of the owner, and for the confirmations of the backups. Thread-safe.
+ */
 final class Invocation {
     /** The same as for Hazelcast's own operations. */
     private static final long BACKUP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);

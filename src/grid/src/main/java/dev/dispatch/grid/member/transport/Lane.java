@@ -16,11 +16,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work of the transport on one partition thread. A run handles the queued work, and then sends the results in {@linkplain Batch batches}.
- * A run ends early when its time is up or its {@link SendBuffer} is full. The next run takes the rest.
- * Received requests wait for the next run, so their answers share packets.
+ * The work of the transport on one partition thread. A run handles the queued work, and then sends the results in
+ * {@linkplain Batch batches}. A run ends early when its time is up or its {@link SendBuffer} is full. The next run
+ * takes the rest. Received requests wait for the next run, so their answers share packets.
  *
- * <p>A run never ends with unsent replays. Hazelcast copies and compares replicas on the same thread, and its messages must not overtake them.
+ * <p>A run never ends with unsent replays. Hazelcast copies and compares replicas on the same thread, and its messages
+ * must not overtake them.
  */
 final class Lane implements PartitionSpecificRunnable {
     /** Limits a run, so that Hazelcast's own operations get the thread too. */

@@ -18,8 +18,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This member's copy of a map entry, as a processor sees it. It keeps the replica versions as Hazelcast's own operations do, so Hazelcast repairs a
- * backup that has missed a change. Only the thread of its partition uses it.
+ * This member's copy of a map entry, as a processor sees it. It keeps the replica versions as Hazelcast's own
+ * operations do, so Hazelcast repairs a backup that has missed a change. Only the thread of its partition uses it.
  */
 final class Replica implements Map.Entry<Integer, @Nullable Object> {
     private final Node node;
@@ -69,7 +69,10 @@ final class Replica implements Map.Entry<Integer, @Nullable Object> {
                 .clone();
     }
 
-    /** Replays a change at a backup. Returns false if this member is not that backup, or if its copy is newer than the change. */
+    /**
+     * Replays a change at a backup. Returns false if this member is not that backup, or if its copy is newer than the
+     * change.
+     */
     boolean replay(Frame.Replay change) {
         if (!isUsableAs(change.replicaIndex())
                 || versions.isPartitionReplicaVersionStale(

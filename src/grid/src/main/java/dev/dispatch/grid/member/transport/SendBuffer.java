@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what a {@link Lane} has for other members and for local callers, until the run of the lane ends. Not thread-safe. */
+/**
+ * Collects what a {@link Lane} has for other members and for local callers, until the run of the lane ends. Not
+ * thread-safe.
+ */
 final class SendBuffer {
     /** A larger batch saves nothing, and would keep its receiver waiting. */
     private static final int MAX_BYTES = 32 << 10;
@@ -27,7 +30,10 @@ final class SendBuffer {
         this.invocations = invocations;
     }
 
-    /** Adds a frame for the thread that serves a partition at another member. {@code payload} is the large part of the frame. */
+    /**
+     * Adds a frame for the thread that serves a partition at another member. {@code payload} is the large part of the
+     * frame.
+     */
     void add(Member target, int partition, Frame frame, @Nullable Data payload) {
         Destination destination = new Destination(target, partition % Transport.laneCount(target));
         batches.computeIfAbsent(destination, to -> new Batch(to.lane())).frames.add(frame);
@@ -51,7 +57,10 @@ final class SendBuffer {
         }
     }
 
-    /** Keeps a response for a local caller until the flush. A caller that wakes earlier would compete with this lane for a processor. */
+    /**
+     * Keeps a response for a local caller until the flush. A caller that wakes earlier would compete with this lane for
+     * a processor.
+     */
     void deliverLocally(Frame.Response response) {
         localResponses.add(response);
     }

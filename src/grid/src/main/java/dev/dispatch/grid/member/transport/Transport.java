@@ -21,12 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs entry processors like {@code IMap.submitToKey}, but sends one message to each member instead of up to four for each processor.
+ * Runs entry processors like {@code IMap.submitToKey}, but sends one message to each member instead of up to four for
+ * each processor.
  *
  * <ol>
- * <li>The caller's {@link Lane} sends the processor to the owner of the entry.
- * <li>The owner runs the processor, answers the caller, and sends the backup processor to the backups.
- * <li>Each backup replays that processor, and confirms it to the caller.
+ *   <li>The caller's {@link Lane} sends the processor to the owner of the entry.
+ *   <li>The owner runs the processor, answers the caller, and sends the backup processor to the backups.
+ *   <li>Each backup replays that processor, and confirms it to the caller.
  * </ol>
  *
  * <p>While an entry migrates, its owner refuses processors, and the caller retries. If that takes long, or if the entry
@@ -83,13 +84,15 @@ public final class Transport {
     }
 
     /**
-     * Runs a processor. The stage completes when the owner has answered and the backups have confirmed. It fails with an
-     * {@link IndeterminateOperationStateException} if one of them does not. If the {@link BackupPolicy} of the processor does not await the
-     * backups, the answer of the owner suffices.
+     * Runs a processor. The stage completes when the owner has answered and the backups have confirmed. It fails with
+     * an {@link IndeterminateOperationStateException} if one of them does not. If the {@link BackupPolicy} of the
+     * processor does not await the backups, the answer of the owner suffices.
      *
-     * <p>Callbacks usually run on a partition thread. So they must neither block nor start an operation on several partitions.
+     * <p>Callbacks usually run on a partition thread. So they must neither block nor start an operation on several
+     * partitions.
      *
-     * <p>A caller at the owner gets the result itself and not a copy. So the result must share nothing mutable with the entry.
+     * <p>A caller at the owner gets the result itself and not a copy. So the result must share nothing mutable with the
+     * entry.
      */
     @SuppressWarnings("unchecked") // the result is that of the processor
     public <R extends @Nullable Object> CompletionStage<R> submit(EntryId entry, EntryProcessor<Integer, ?, R> typed) {
@@ -115,8 +118,8 @@ public final class Transport {
     }
 
     /**
-     * Passes an object to its handler at a member; see {@link PeerMessage}. The handler must not block, because it may run on a partition
-     * thread. Best effort.
+     * Passes an object to its handler at a member; see {@link PeerMessage}. The handler must not block, because it may
+     * run on a partition thread. Best effort.
      */
     public void tell(Member target, Object body) {
         PeerMessage message = new PeerMessage(body);
@@ -133,7 +136,10 @@ public final class Transport {
         }
     }
 
-    /** How long a message of {@link #tell} has recently waited for the partition thread that sends it, as a moving average. */
+    /**
+     * How long a message of {@link #tell} has recently waited for the partition thread that sends it, as a moving
+     * average.
+     */
     public long lagNanos() {
         return lane(0).lagNanos();
     }

@@ -13,8 +13,8 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 
 /**
- * Gives the beans of an application the time of the test. It replaces each bean that is a system clock, and adds a clock if there is none. A
- * fixed, mocked or custom clock stays, because a test has probably brought it.
+ * Gives the beans of an application the time of the test. It replaces each bean that is a system clock, and adds a
+ * clock if there is none. A fixed, mocked or custom clock stays, because a test has probably brought it.
  */
 record ClockBeans(ManualClock test) implements BeanFactoryPostProcessor, BeanPostProcessor {
 

@@ -49,7 +49,10 @@ public final class ManualClock {
                 .orElse(null);
     }
 
-    /** Fails the test if the calling thread takes a turn on another clock, whose follow-ups cannot reach the kinds of this one. */
+    /**
+     * Fails the test if the calling thread takes a turn on another clock, whose follow-ups cannot reach the kinds of
+     * this one.
+     */
     public void requireOwnTurn() {
         if (CurrentTurn.isPresent() && rosters.stream().noneMatch(ManualRoster::isTakingTurns)) {
             throw new AssertionError(

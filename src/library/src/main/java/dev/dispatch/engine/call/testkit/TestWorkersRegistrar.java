@@ -25,7 +25,10 @@ import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 
-/** Adds the beans of {@link AutoConfigureTestWorkers}. With its clock in the context, the auto-configuration starts no engine. */
+/**
+ * Adds the beans of {@link AutoConfigureTestWorkers}. With its clock in the context, the auto-configuration starts no
+ * engine.
+ */
 public final class TestWorkersRegistrar implements ImportBeanDefinitionRegistrar {
     private static final String CLOCK = "dispatchTestClock";
 
@@ -105,7 +108,10 @@ public final class TestWorkersRegistrar implements ImportBeanDefinitionRegistrar
         }
     }
 
-    /** Undoes each test method, as Spring caches the context. Knows events by name, so that Dispatch needs no spring-test. */
+    /**
+     * Undoes each test method, as Spring caches the context. Knows events by name, so that Dispatch needs no
+     * spring-test.
+     */
     private static final class Rollback implements ApplicationListener<ApplicationEvent> {
         private static final String EVENTS = "org.springframework.test.context.event.";
 

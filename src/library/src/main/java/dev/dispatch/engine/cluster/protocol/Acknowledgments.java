@@ -20,7 +20,10 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries acknowledgments from the owners of rosters to waiting callers. Best effort: a caller that gets none repeats its call. Thread-safe. */
+/**
+ * Carries acknowledgments from the owners of rosters to waiting callers. Best effort: a caller that gets none repeats
+ * its call. Thread-safe.
+ */
 public final class Acknowledgments {
 
     /** The acknowledgments for the callers of one instance. */

@@ -17,15 +17,19 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** One copy of a caller's command for a stored roster. The owner decides whether it runs, and the backups replay only what has run. */
+/**
+ * One copy of a caller's command for a stored roster. The owner decides whether it runs, and the backups replay only
+ * what has run.
+ */
 public final class Call
         implements EntryProcessor<Integer, Roster, Call.Reply>, HazelcastInstanceAware, Deferrable, BackupPolicy {
 
     private static final long serialVersionUID = 1;
 
     /**
-     * What the caller sends. A roster forgets the ids of commands when it is loaded again, and also after some time. It could not deduplicate a
-     * copy that arrives after that, so it refuses a copy with another load or an expired deadline.
+     * What the caller sends. A roster forgets the ids of commands when it is loaded again, and also after some time. It
+     * could not deduplicate a copy that arrives after that, so it refuses a copy with another load or an expired
+     * deadline.
      *
      * @param load the {@linkplain SaveLog#loadId load} that the roster must come from
      * @param deadline in the time of the cluster
@@ -48,7 +52,10 @@ public final class Call
         NOT_READY,
         /** Has not run: the roster comes from another load. */
         OTHER_LOAD,
-        /** Has not run: the deadline has passed, the roster does not fit into the heap, or the store is away and the caller insists on it. */
+        /**
+         * Has not run: the deadline has passed, the roster does not fit into the heap, or the store is away and the
+         * caller insists on it.
+         */
         REFUSED,
         /** Has run, and needs no save. */
         REPLICATED,
@@ -151,7 +158,10 @@ public final class Call
         return ran(Status.SAVING, answer);
     }
 
-    /** The roster must have been compared since the last loss of an instance. The caller may know of that loss before the owner does. */
+    /**
+     * The roster must have been compared since the last loss of an instance. The caller may know of that loss before
+     * the owner does.
+     */
     private boolean isReady(WorkerRoster roster, Permit permit) {
         return permit.isGranted() && roster.isComparedIn(Math.max(permit.since(), request.since()));
     }
@@ -179,8 +189,9 @@ public final class Call
     }
 
     /**
-     * A call that waits for a save does not wait for the backups too, because the store keeps the change. If a backup misses the change and later
-     * becomes the owner, its mark differs from the stored mark, so the roster is loaded again.
+     * A call that waits for a save does not wait for the backups too, because the store keeps the change. If a backup
+     * misses the change and later becomes the owner, its mark differs from the stored mark, so the roster is loaded
+     * again.
      */
     @Override
     public boolean awaitsBackups() {

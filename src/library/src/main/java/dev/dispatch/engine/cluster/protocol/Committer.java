@@ -4,7 +4,10 @@ import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.grid.cluster.Instances;
 import org.jspecify.annotations.Nullable;
 
-/** The loop that saves the rosters of this instance, as calls and turns see it. No method blocks, and any thread may call them. */
+/**
+ * The loop that saves the rosters of this instance, as calls and turns see it. No method blocks, and any thread may
+ * call them.
+ */
 public interface Committer {
 
     /** The key of the committer in the user context of its member. */

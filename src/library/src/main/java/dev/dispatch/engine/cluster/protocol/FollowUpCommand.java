@@ -20,11 +20,15 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The commands and the query that carry {@linkplain FollowUp follow-ups} to their targets without a store, in the order of their use. */
+/**
+ * The commands and the query that carry {@linkplain FollowUp follow-ups} to their targets without a store, in the order
+ * of their use.
+ */
 public interface FollowUpCommand extends WorkerCommand<Integer> {
 
     /**
-     * The next follow-ups for one target. Only the first can be a put, because a put must read its worker first. Only the last can terminate the target.
+     * The next follow-ups for one target. Only the first can be a put, because a put must read its worker first. Only
+     * the last can terminate the target.
      *
      * @param endsTarget whether one of these follow-ups or a later one terminates the target
      */
@@ -66,8 +70,9 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
     }
 
     /**
-     * Answers how many of these follow-ups the source lacks. A query can see the result of a turn before the backups do, and a failover could still undo that turn.
-     * This command changes nothing, but its answer waits for the backups.
+     * Answers how many of these follow-ups the source lacks. A query can see the result of a turn before the backups
+     * do, and a failover could still undo that turn. This command changes nothing, but its answer waits for the
+     * backups.
      */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
     record Verify(List<UUID> ids, long[] createdAt) implements FollowUpCommand {
@@ -94,7 +99,8 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
     }
 
     /**
-     * Applies the follow-ups of a batch to their target until one must wait, and answers how many are done. Their ids deduplicate them.
+     * Applies the follow-ups of a batch to their target until one must wait, and answers how many are done. Their ids
+     * deduplicate them.
      *
      * @param replacement the command for a put whose worker exists; else null
      * @param limit of the mailbox

@@ -8,7 +8,10 @@ import dev.dispatch.grid.roster.Roster;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One copy of a caller's command for a roster without a store. As in a {@link Call}, the owner decides what the backups run. */
+/**
+ * One copy of a caller's command for a roster without a store. As in a {@link Call}, the owner decides what the backups
+ * run.
+ */
 public final class MemoryCall implements EntryProcessor<Integer, Roster, @Nullable Integer>, HazelcastInstanceAware {
     private static final long serialVersionUID = 1;
 

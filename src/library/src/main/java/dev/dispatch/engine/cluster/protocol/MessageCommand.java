@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 /** The commands and queries of senders of messages. */
 public interface MessageCommand extends WorkerCommand<Integer> {
 
-    /** Answers the ordinal of the result of {@link MessageIntake#send}. A refusal is remembered too, so a late copy cannot overturn it. */
+    /**
+     * Answers the ordinal of the result of {@link MessageIntake#send}. A refusal is remembered too, so a late copy
+     * cannot overturn it.
+     */
     record Send(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now)
             implements MessageCommand {
         @Override
@@ -66,7 +69,10 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         }
     }
 
-    /** Replays a {@link Send} that the owner has accepted. A backup that has missed a change might see a full mailbox or no worker, and drop the message. */
+    /**
+     * Replays a {@link Send} that the owner has accepted. A backup that has missed a change might see a full mailbox or
+     * no worker, and drop the message.
+     */
     record Accept(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, long now)
             implements MessageCommand {
 
@@ -79,7 +85,9 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         }
     }
 
-    /** Replays a {@link Send} that the owner has refused. A backup that has missed a change might accept the message. */
+    /**
+     * Replays a {@link Send} that the owner has refused. A backup that has missed a change might accept the message.
+     */
     record Refuse(UUID command, int answer, long now) implements MessageCommand {
 
         @Override
@@ -88,7 +96,10 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         }
     }
 
-    /** Sends a message that has no outbox to wait in, so it may exceed the limit of the mailbox; see {@link MessageIntake#forward}. */
+    /**
+     * Sends a message that has no outbox to wait in, so it may exceed the limit of the mailbox; see
+     * {@link MessageIntake#forward}.
+     */
     record Forward(Message message, @Nullable NewWorker initial, KeyCheck key, long now) implements MessageCommand {
         @Override
         public Forward at(long ownerTime) {

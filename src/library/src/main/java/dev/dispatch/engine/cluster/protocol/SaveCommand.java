@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map.Entry;
 import org.jspecify.annotations.Nullable;
 
-/** A step of a save. Unlike a {@link RosterCommand}, it also runs on a roster whose load the store has yet to confirm. */
+/**
+ * A step of a save. Unlike a {@link RosterCommand}, it also runs on a roster whose load the store has yet to confirm.
+ */
 public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullable R> {
 
     @Nullable

@@ -133,8 +133,9 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     }
 
     /**
-     * Replays an {@link UpdateWorker} that the owner has refused. A backup that has missed a change may see no conflict. It must not make the
-     * update, because the caller retries with a new command, and a failover would then apply the change twice.
+     * Replays an {@link UpdateWorker} that the owner has refused. A backup that has missed a change may see no
+     * conflict. It must not make the update, because the caller retries with a new command, and a failover would then
+     * apply the change twice.
      */
     record RefuseUpdate(UUID command, String name, long enlistedAt, long revision, long now)
             implements WorkerCommand<Integer> {

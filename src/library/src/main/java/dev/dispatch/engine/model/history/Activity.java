@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * The turns, failures, lateness and backlog of a roster in each of the last 60 minutes. Needs no timer: a turn that begins adds itself to the
- * backlog of the minutes that it has waited. Times are in epoch milliseconds. Not thread-safe.
+ * The turns, failures, lateness and backlog of a roster in each of the last 60 minutes. Needs no timer: a turn that
+ * begins adds itself to the backlog of the minutes that it has waited. Times are in epoch milliseconds. Not
+ * thread-safe.
  *
  * <p>History lives in the rosters. A row for each attempt would cost more than the turn, and counters of an instance
  * would end with each deploy.

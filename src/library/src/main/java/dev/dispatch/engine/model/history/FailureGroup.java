@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The failing workers that have the same cause. A cause consists of two hashes. Its upper 32 bits identify the place
- * of the failure: the types and stack frames of the exceptions. Its lower 32 bits identify the pattern of the message,
- * or are zero for all messages of that place.
+ * The failing workers that have the same cause. A cause consists of two hashes. Its upper 32 bits identify the place of
+ * the failure: the types and stack frames of the exceptions. Its lower 32 bits identify the pattern of the message, or
+ * are zero for all messages of that place.
  *
  * @param worker the worker that failed last
  * @param message the failure of that worker

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param at when the attempt began, in epoch milliseconds
  * @param count how many attempts in a row this line stands for; the other components describe the last of them
  * @param host where the attempt ran
- * @param message the beginning of the failure's message, or the type of the message that was handled or dropped; else null
+ * @param message the beginning of the failure's message, or the type of the message that was handled or dropped; else
+ *     null
  * @param trace the id of the attempt's trace; null if none is kept
  */
 public record History(
@@ -149,7 +150,10 @@ public record History(
         return history.earlier == null ? line : line + "\n" + write(history.earlier);
     }
 
-    /** Reads what {@link #write} has returned. A text that somebody has damaged gives null: it must not keep a worker from running. */
+    /**
+     * Reads what {@link #write} has returned. A text that somebody has damaged gives null: it must not keep a worker
+     * from running.
+     */
     public static @Nullable History read(@Nullable String text) {
         if (text == null || text.isEmpty()) {
             return null;

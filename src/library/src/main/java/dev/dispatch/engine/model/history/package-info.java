@@ -1,4 +1,7 @@
-/** What rosters remember for operators: the attempts of each worker, the causes of failures, and the last hour in figures. */
+/**
+ * What rosters remember for operators: the attempts of each worker, the causes of failures, and the last hour in
+ * figures.
+ */
 @NullMarked
 package dev.dispatch.engine.model.history;
 

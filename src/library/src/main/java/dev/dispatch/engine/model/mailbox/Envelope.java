@@ -19,11 +19,14 @@ public record Envelope(
     public enum Status {
         WAITING,
         /**
-         * Waits, and has created its worker, or will do so after the check of its key. That worker takes no scheduled turn yet, because it is
-         * removed if the message is a repeat.
+         * Waits, and has created its worker, or will do so after the check of its key. That worker takes no scheduled
+         * turn yet, because it is removed if the message is a repeat.
          */
         CREATING,
-        /** Has no worker, and its key is not checked yet. It is dropped if the store has the key, and else becomes a dead letter. */
+        /**
+         * Has no worker, and its key is not checked yet. It is dropped if the store has the key, and else becomes a
+         * dead letter.
+         */
         UNCHECKED,
         /** Is a dead letter. */
         DEAD

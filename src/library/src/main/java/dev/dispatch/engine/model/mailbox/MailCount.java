@@ -3,7 +3,8 @@ package dev.dispatch.engine.model.mailbox;
 /**
  * The numbers of waiting messages and of dead letters.
  *
- * @param oldestSentAt of the messages that come next in their mailboxes, in epoch milliseconds; {@link Long#MAX_VALUE} if none waits
+ * @param oldestSentAt of the messages that come next in their mailboxes, in epoch milliseconds; {@link Long#MAX_VALUE}
+ *     if none waits
  */
 public record MailCount(long waiting, long oldestSentAt, long deadLetters) {
 

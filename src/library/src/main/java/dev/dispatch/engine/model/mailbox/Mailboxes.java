@@ -19,7 +19,10 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The waiting messages and the dead letters of a roster. A worker without messages has no mailbox, and so costs nothing here. Not thread-safe. */
+/**
+ * The waiting messages and the dead letters of a roster. A worker without messages has no mailbox, and so costs nothing
+ * here. Not thread-safe.
+ */
 public final class Mailboxes {
 
     private final Map<String, Deque<Envelope>> byName = new LinkedHashMap<>();
@@ -41,7 +44,10 @@ public final class Mailboxes {
     private long waitingBytes;
     private long deadBytes;
 
-    /** Adds a dead letter, or adds a message to the end of its mailbox. Its id must not be {@linkplain #contains present}. */
+    /**
+     * Adds a dead letter, or adds a message to the end of its mailbox. Its id must not be {@linkplain #contains
+     * present}.
+     */
     public void add(Envelope envelope) {
         if (envelope.isDead()) {
             deadLetters.put(envelope.id(), envelope);
@@ -60,7 +66,10 @@ public final class Mailboxes {
         count(envelope, 1);
     }
 
-    /** Removes an envelope that is present. This takes constant time for a dead letter, and for the first message of a mailbox. */
+    /**
+     * Removes an envelope that is present. This takes constant time for a dead letter, and for the first message of a
+     * mailbox.
+     */
     public void remove(Envelope envelope) {
         if (envelope.isDead()) {
             deadLetters.remove(envelope.id());

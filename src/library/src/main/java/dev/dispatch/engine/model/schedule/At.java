@@ -15,7 +15,10 @@ public final class At extends Timing {
     /** The instant in epoch milliseconds, rounded up. */
     private final long time;
 
-    /** Rounded down. Released versions have stored this value as fingerprint and as deadline, so a turn at this time counts as taken. */
+    /**
+     * Rounded down. Released versions have stored this value as fingerprint and as deadline, so a turn at this time
+     * counts as taken.
+     */
     private final long truncated;
 
     private At(Instant exact) {
@@ -75,8 +78,8 @@ public final class At extends Timing {
     }
 
     /**
-     * A deploy can move a waiting turn to an earlier time, but not to a later one. The application may compute the
-     * time from the clock, as in "tomorrow at nine". Each restart would then postpone the turn, or repeat it.
+     * A deploy can move a waiting turn to an earlier time, but not to a later one. The application may compute the time
+     * from the clock, as in "tomorrow at nine". Each restart would then postpone the turn, or repeat it.
      */
     @Override
     public Deadline afterDeploy(Deadline stored, long lastDueAt, long now, double spread) {

@@ -7,10 +7,11 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Gives a worker its next deadline by one schedule: when it is enlisted, and after a turn, an update and a deploy. Immutable.
+ * Gives a worker its next deadline by one schedule: when it is enlisted, and after a turn, an update and a deploy.
+ * Immutable.
  *
- * <p>In all methods, {@code lastDueAt} is the deadline of the last committed turn, or {@link WorkerEntry#NO_TURN}. {@code spread}, from 0 to 1, spreads the
- * turns of many workers over an interval.
+ * <p>In all methods, {@code lastDueAt} is the deadline of the last committed turn, or {@link WorkerEntry#NO_TURN}.
+ * {@code spread}, from 0 to 1, spreads the turns of many workers over an interval.
  */
 public abstract sealed class Timing permits Once, Never, At, Every, Cron {
     /** Longer than any program runs, and short enough that sums of times cannot overflow. */
@@ -65,7 +66,10 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
     /** The next turn of a worker that was due at {@code dueAt}, and has got this schedule by an update. */
     abstract long nextAfterUpdate(long dueAt, long lastDueAt, long now);
 
-    /** Like {@link #nextAfterUpdate}, for a schedule that a deploy has changed. {@code dueAt} is in the future, unless a job has missed it. */
+    /**
+     * Like {@link #nextAfterUpdate}, for a schedule that a deploy has changed. {@code dueAt} is in the future, unless a
+     * job has missed it.
+     */
     abstract long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread);
 
     final boolean hasTypeOf(Deadline deadline) {
@@ -116,7 +120,10 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
         return Deadline.chosen(delay.compareTo(FOREVER) < 0 ? ceilMillis(now.plus(delay)) : Roster.NEVER, fingerprint);
     }
 
-    /** Keeps the deadline if the schedule is the same. Also keeps a turn that is due because a caller or a turn has asked for it. */
+    /**
+     * Keeps the deadline if the schedule is the same. Also keeps a turn that is due because a caller or a turn has
+     * asked for it.
+     */
     public Deadline afterUpdate(Deadline before, long lastDueAt, long now) {
         if (isScheduleOf(before)) {
             return before;
@@ -126,7 +133,10 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
         return new Deadline(isRequested ? Math.min(before.at(), planned) : planned, fingerprint, planned);
     }
 
-    /** The deadline of a job that has missed a run. If a deploy has changed the schedule, the run stays only if it is also due by this schedule. */
+    /**
+     * The deadline of a job that has missed a run. If a deploy has changed the schedule, the run stays only if it is
+     * also due by this schedule.
+     */
     public final Deadline afterMissedRun(Deadline missed, long lastDueAt, long now) {
         return isScheduleOf(missed)
                 ? missed

@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the records of a batch into one byte array, or reads them. Hazelcast sends such an array much faster than an array of records. */
+/**
+ * Writes the records of a batch into one byte array, or reads them. Hazelcast sends such an array much faster than an
+ * array of records.
+ */
 final class BatchBuffer {
     static final int DEADLINE_BYTES = 3 * Long.BYTES;
 

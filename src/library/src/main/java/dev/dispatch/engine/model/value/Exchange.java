@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param request null if the roster has moved away, so that the sender only delivers its last results
  * @param firstToken the token of the first attempt that is handed out; higher than all earlier tokens of the process
  * @param running the tokens of the sender's attempts that have no result yet
- * @param epoch the sender's {@code Permit.since}. A roster with a store hands out turns only if it was compared with the store in this
- *     epoch or later
+ * @param epoch the sender's {@code Permit.since}. A roster with a store hands out turns only if it was compared with
+ *     the store in this epoch or later
  * @param isStopping whether the process has begun a graceful stop. The loss of its attempts then does not count as a
  *     crash
  */
@@ -154,7 +154,8 @@ public record Exchange(
      * @param waitingSince since when the oldest due turn has been unable to begin; {@link Roster#NEVER} if none is
      * @param hasSuspect whether the turn of a suspect is due that no process has yet
      * @param awaitsSave whether a due turn waits for the store
-     * @param recordedAt the number of the mark that the store should have before these turns begin; 0 if they need not wait
+     * @param recordedAt the number of the mark that the store should have before these turns begin; 0 if they need not
+     *     wait
      * @param isAtHome false if the roster is elsewhere or not loaded; then it has no {@link Watcher}
      * @param pipelines for names in {@code due}, the further messages with which their attempts may go on
      */
@@ -221,7 +222,10 @@ public record Exchange(
         /** A message can be handled, or there are {@link RosterNews}. The next exchange should not wait for a batch. */
         default void needsExchange() {}
 
-        /** A change must be saved at once. The roster also calls this during an exchange, so that save and exchange wait for the backups in parallel. */
+        /**
+         * A change must be saved at once. The roster also calls this during an exchange, so that save and exchange wait
+         * for the backups in parallel.
+         */
         default void needsSave() {}
 
         /** The attempt with this token must not begin any more, because its worker was paused or terminated. */

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A change that a turn has made by {@code afterTurn}. With a store, the save of that turn writes it to the outbox. Without a store, it stays
- * in the roster until its target has confirmed it.
+ * A change that a turn has made by {@code afterTurn}. With a store, the save of that turn writes it to the outbox.
+ * Without a store, it stays in the roster until its target has confirmed it.
  *
  * @param name of the worker that has taken the turn; the row names the target
  */

@@ -38,7 +38,10 @@ public record ManualRuns(boolean isDue, boolean addsTurn, boolean retriesAtOnce,
                 : new ManualRuns(isDue || addsTurn, false, false, 0);
     }
 
-    /** When a worker that was due at {@code before} is due with a new deadline. A requested turn keeps its place among the messages. */
+    /**
+     * When a worker that was due at {@code before} is due with a new deadline. A requested turn keeps its place among
+     * the messages.
+     */
     public long dueAt(long before, long deadline, long now) {
         return isDue || addsTurn ? Math.min(deadline, Math.min(before, now)) : deadline;
     }

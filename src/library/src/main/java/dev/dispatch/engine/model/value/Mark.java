@@ -1,8 +1,8 @@
 package dev.dispatch.engine.model.value;
 
 /**
- * The version of a whole roster, which the store checks in each save. Two replicas with the same mark have had the
- * same changes.
+ * The version of a whole roster, which the store checks in each save. Two replicas with the same mark have had the same
+ * changes.
  *
  * <p>The number alone is not enough, because Hazelcast applies a backup operation even if the backup has missed an
  * earlier one. Two different copies can then have the same number.

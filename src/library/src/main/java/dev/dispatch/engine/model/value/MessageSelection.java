@@ -9,7 +9,8 @@ import java.util.UUID;
 /**
  * The waiting messages or the dead letters that an operator lists, retries or discards.
  *
- * @param workers only their names count, because a dead letter can outlive its worker. Only dead letters can be searched
+ * @param workers only their names count, because a dead letter can outlive its worker. Only dead letters can be
+ *     searched
  * @param ids empty for all messages
  * @param until the latest {@linkplain #timeOf time} that is included
  */
@@ -24,8 +25,8 @@ public record MessageSelection(boolean isDead, WorkerSelection workers, Set<UUID
     }
 
     /**
-     * When a dead letter became one, or when a waiting message arrived, in epoch milliseconds. A failure overwrites the time of arrival, so the time of
-     * sending counts then.
+     * When a dead letter became one, or when a waiting message arrived, in epoch milliseconds. A failure overwrites the
+     * time of arrival, so the time of sending counts then.
      */
     public static long timeOf(Envelope envelope) {
         return envelope.isDead() || envelope.failure().isEmpty()

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id 0 until the row is written
  * @param createdAt the time of the call, in epoch milliseconds
- * @param worker the state and first deadline for ENLIST and PUT. For SEND, the worker that the message creates if the name is unknown. Else null
+ * @param worker the state and first deadline for ENLIST and PUT. For SEND, the worker that the message creates if the
+ *     name is unknown. Else null
  * @param message null unless the operation is SEND
  */
 public record OutboxRow(

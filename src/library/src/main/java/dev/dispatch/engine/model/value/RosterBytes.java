@@ -3,9 +3,15 @@ package dev.dispatch.engine.model.value;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 
-/** The estimated heap for one replica of a roster, by what fills it. {@code messages} includes their keys, replies and follow-ups. */
+/**
+ * The estimated heap for one replica of a roster, by what fills it. {@code messages} includes their keys, replies and
+ * follow-ups.
+ */
 public record RosterBytes(long workers, long messages, long deadLetters) {
-    /** The heap for one replica of a worker that has taken a turn, without its name and state. A large state adds some 20 bytes. */
+    /**
+     * The heap for one replica of a worker that has taken a turn, without its name and state. A large state adds some
+     * 20 bytes.
+     */
     public static final int WORKER_BYTES = 150;
 
     /** The additional heap for a trace, a failure or an ended worker. */

@@ -8,7 +8,8 @@ import java.util.List;
  * All that one transaction must write to move the store from one mark of a roster to a later one.
  *
  * @param workers those that have changed or ended in between, one of each name
- * @param isFull whether {@code workers} and {@code skipped} have all living workers. The save then ends all other living rows of the roster
+ * @param isFull whether {@code workers} and {@code skipped} have all living workers. The save then ends all other
+ *     living rows of the roster
  * @param skipped if it is full, the names of the workers that the store rejects; their rows stay as they are
  * @param receipts the rows of the outbox whose effects the workers have; the save deletes them
  * @param acknowledgments what the waiting callers are told after the commit

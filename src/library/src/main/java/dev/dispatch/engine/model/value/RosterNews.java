@@ -5,12 +5,13 @@ import dev.dispatch.engine.model.mailbox.Reply;
 import java.util.List;
 
 /**
- * What has happened in a roster since its last answer, for the home to act on. Best effort: news are not replicated, and get lost with their answer.
+ * What has happened in a roster since its last answer, for the home to act on. Best effort: news are not replicated,
+ * and get lost with their answer.
  *
  * @param gaveUp the workers whose turns have used up their attempts, or have crashed too often
  * @param replies for waiting callers. With a store, the next save sends them too
- * @param hasFollowUps whether a roster without a store has follow-ups. An answer says so for new ones, and then once a second.
- *     With a store, whether messages wait for the check of their idempotency keys
+ * @param hasFollowUps whether a roster without a store has follow-ups. An answer says so for new ones, and then once a
+ *     second. With a store, whether messages wait for the check of their idempotency keys
  */
 public record RosterNews(List<Envelope> deadLetters, List<GaveUp> gaveUp, List<Reply> replies, boolean hasFollowUps) {
 

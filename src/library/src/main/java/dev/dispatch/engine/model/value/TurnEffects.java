@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * What a successful attempt commits besides its state. Most turns have none.
  *
  * @param key the idempotency key of the handled message; null if there is none
- * @param successor if a receiver finishes, the new worker that gets its waiting messages; null to make them dead letters
+ * @param successor if a receiver finishes, the new worker that gets its waiting messages; null to make them dead
+ *     letters
  * @param continues whether the attempt has gone on with the next message. Needs {@code ProtocolFeature.PIPELINES}
  */
 public record TurnEffects(

@@ -98,7 +98,10 @@ public record TurnResult(
         SKIPPED,
         /** The idempotency key of the message was used before. */
         DUPLICATE,
-        /** This instance cannot run the attempt now, such as for a message of an unknown type. The attempt does not count. */
+        /**
+         * This instance cannot run the attempt now, such as for a message of an unknown type. The attempt does not
+         * count.
+         */
         POSTPONED
     }
 }

@@ -17,20 +17,21 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of a worker of an application. Its name, its deadline and its number of turns are in the arrays of {@code EntryColumns}.
- * {@code WorkerLifecycle} makes all changes. Times are in epoch milliseconds.
+ * The fields of a worker of an application. Its name, its deadline and its number of turns are in the arrays of
+ * {@code EntryColumns}. {@code WorkerLifecycle} makes all changes. Times are in epoch milliseconds.
  *
  * <p>To add a field to a worker:
  *
  * <ol>
- *   <li>Add a component here, to {@link #MERGE_ORDER} and to {@code EntryBuilder}. Replicas then get it. An older instance drops
- *       it, and a missing field is read as zero or null, so let that value mean "none".
- *   <li>Give it a place in {@code RowCodec}. The compiler finds the calls of the constructor, and {@code WorkerEntryTests}
- *       checks the rest of these two steps.
- *   <li>Set it in the transitions of {@code WorkerLifecycle}, and in {@code CrashSuspicion}, which holds and pauses workers after crashes.
- *   <li>If it must survive a restart, add a column to {@code store.WorkerColumn}, and let the transition call {@code nextVersion}
- *       and {@code changes.save}. Leave {@link #fingerprint} alone: it covers the version, and replicas of an older release must
- *       compute the same marks.
+ *   <li>Add a component here, to {@link #MERGE_ORDER} and to {@code EntryBuilder}. Replicas then get it. An older
+ *       instance drops it, and a missing field is read as zero or null, so let that value mean "none".
+ *   <li>Give it a place in {@code RowCodec}. The compiler finds the calls of the constructor, and
+ *       {@code WorkerEntryTests} checks the rest of these two steps.
+ *   <li>Set it in the transitions of {@code WorkerLifecycle}, and in {@code CrashSuspicion}, which holds and pauses
+ *       workers after crashes.
+ *   <li>If it must survive a restart, add a column to {@code store.WorkerColumn}, and let the transition call
+ *       {@code nextVersion} and {@code changes.save}. Leave {@link #fingerprint} alone: it covers the version, and
+ *       replicas of an older release must compute the same marks.
  * </ol>
  *
  * @param state as the application encodes it; a roster never decodes it
@@ -67,7 +68,10 @@ public record WorkerEntry(
 
     public static final long NO_TURN = Long.MIN_VALUE;
 
-    /** The greater entry wins a merge. The version decides, and the other fields break ties in the same way on all replicas. */
+    /**
+     * The greater entry wins a merge. The version decides, and the other fields break ties in the same way on all
+     * replicas.
+     */
     public static final Comparator<WorkerEntry> MERGE_ORDER = Comparator.comparingLong(WorkerEntry::version)
             .thenComparingLong(entry -> entry.attempt == null ? 0 : entry.attempt.token())
             .thenComparing(WorkerEntry::state, Arrays::compare)
@@ -105,7 +109,9 @@ public record WorkerEntry(
      * @param cause see {@link FailureGroup}; if 0 is given, the cause is derived from the message
      */
     public record Failure(int attempts, long dueAt, long since, long at, String message, long cause) {
-        /** Begins the message of a turn that has used up its attempts. It is stored, and tells such a pause from others. */
+        /**
+         * Begins the message of a turn that has used up its attempts. It is stored, and tells such a pause from others.
+         */
         public static final String GAVE_UP = "Gave up after ";
 
         /** Begins the message of a turn that has crashed too many instances. It is stored, like {@link #GAVE_UP}. */

@@ -10,7 +10,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The side of a possible split on which this instance is: the members in its view, and the rules by which they become the member list.
+ * The side of a possible split on which this instance is: the members in its view, and the rules by which they become
+ * the member list.
  *
  * <p>These rules decide how soon a side may replace the list:
  *
@@ -28,7 +29,10 @@ import java.util.stream.Collectors;
  * @param lite the listed processes that held no data when this instance last saw them
  */
 record ClusterSide(MembershipSnapshot snapshot, Map<UUID, Peer> view, Set<UUID> lite) {
-    /** How long a side with less than half waits for a larger side to replace the list. There may be no larger side, so the wait must end. */
+    /**
+     * How long a side with less than half waits for a larger side to replace the list. There may be no larger side, so
+     * the wait must end.
+     */
     static final Duration MINORITY_DELAY = Duration.ofSeconds(10);
 
     /** A side with too few instances to act waits this much longer, so that a side with enough instances goes first. */
@@ -48,8 +52,9 @@ record ClusterSide(MembershipSnapshot snapshot, Map<UUID, Peer> view, Set<UUID> 
     }
 
     /**
-     * The members that this instance proposes as the next list, by id. A member of the view that is listed or holds data is always among
-     * them. So the list cannot change while such a member is out of reach, or has yet to drop its stale rosters.
+     * The members that this instance proposes as the next list, by id. A member of the view that is listed or holds
+     * data is always among them. So the list cannot change while such a member is out of reach, or has yet to drop its
+     * stale rosters.
      */
     Map<UUID, Peer> proposal() {
         // A loss is recorded first, so that no new instance can delay a failover
@@ -81,7 +86,10 @@ record ClusterSide(MembershipSnapshot snapshot, Map<UUID, Peer> view, Set<UUID> 
                 .toList();
     }
 
-    /** Whether this side has at least half of the living listed instances that hold data. It may then replace the list at once. */
+    /**
+     * Whether this side has at least half of the living listed instances that hold data. It may then replace the list
+     * at once.
+     */
     boolean hasHalf() {
         return missing().isEmpty()
                 || (hasListedMember()
@@ -91,7 +99,10 @@ record ClusterSide(MembershipSnapshot snapshot, Map<UUID, Peer> view, Set<UUID> 
                                         .count());
     }
 
-    /** How long the list must stay unchanged until this side may replace it. {@code minimum} instances with data are needed to act. */
+    /**
+     * How long the list must stay unchanged until this side may replace it. {@code minimum} instances with data are
+     * needed to act.
+     */
     Duration takeoverDelay(int minimum) {
         if (hasHalf()) {
             return Duration.ZERO;

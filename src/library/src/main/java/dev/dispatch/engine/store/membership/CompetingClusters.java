@@ -13,12 +13,15 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The clusters of other names that keep a kind of this instance in the same store, as after a change of {@code dispatch.cluster.name}.
- * Only one of these clusters may act. Their instances are the <em>competitors</em> of this one.
+ * The clusters of other names that keep a kind of this instance in the same store, as after a change of
+ * {@code dispatch.cluster.name}. Only one of these clusters may act. Their instances are the <em>competitors</em> of
+ * this one.
  */
 record CompetingClusters(Map<String, ClusterRow> clusters, List<InstanceRow> rows, Set<UUID> dead) {
 
-    /** The instances for which this one must wait. Of two instances that are not listed yet, the older one goes first. */
+    /**
+     * The instances for which this one must wait. Of two instances that are not listed yet, the older one goes first.
+     */
     List<InstanceRow> aheadOf(InstanceRow self) {
         // No waiting instance can take the kinds that this cluster already runs
         Set<String> unclaimed = new HashSet<>(self.identity().kinds());
@@ -31,7 +34,10 @@ record CompetingClusters(Map<String, ClusterRow> clusters, List<InstanceRow> row
                 .toList();
     }
 
-    /** Empties the list of each competing cluster whose listed instances are all dead. If that cluster was only frozen, it then waits for this cluster. */
+    /**
+     * Empties the list of each competing cluster whose listed instances are all dead. If that cluster was only frozen,
+     * it then waits for this cluster.
+     */
     void evictDead(InstanceRow self, InstanceTable table) {
         sharingAKind(self).filter(this::isListed).forEach(competitor -> {
             MemberList list = listOf(competitor);

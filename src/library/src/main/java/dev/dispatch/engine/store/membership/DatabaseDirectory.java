@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells what the {@link Heartbeat} has read about the other instances. A starting member finds its cluster by these answers. Thread-safe. */
+/**
+ * Tells what the {@link Heartbeat} has read about the other instances. A starting member finds its cluster by these
+ * answers. Thread-safe.
+ */
 public final class DatabaseDirectory implements InstanceDirectory {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Logger log = LoggerFactory.getLogger(DatabaseDirectory.class);

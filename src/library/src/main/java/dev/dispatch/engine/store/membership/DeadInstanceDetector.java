@@ -14,11 +14,12 @@ import java.util.UUID;
 import java.util.function.LongPredicate;
 
 /**
- * Tells from the heartbeats in the database which instances are dead, so that no side waits for them. It does not remove members from the
- * view; Hazelcast does that. Not thread-safe.
+ * Tells from the heartbeats in the database which instances are dead, so that no side waits for them. It does not
+ * remove members from the view; Hazelcast does that. Not thread-safe.
  *
- * <p>An instance is dead if it has stopped gracefully, if its process is known to be gone, or if its heartbeat has timed out. Only the steady
- * clock of this instance measures that. The time in a heartbeat is just a number that changes, because the clock of the database can step.
+ * <p>An instance is dead if it has stopped gracefully, if its process is known to be gone, or if its heartbeat has
+ * timed out. Only the steady clock of this instance measures that. The time in a heartbeat is just a number that
+ * changes, because the clock of the database can step.
  */
 final class DeadInstanceDetector {
 
@@ -57,7 +58,10 @@ final class DeadInstanceDetector {
         return Map.copyOf(pulses);
     }
 
-    /** Notes that the database may have lost the rows of these processes. For a while, a missing row then does not mean a graceful stop. */
+    /**
+     * Notes that the database may have lost the rows of these processes. For a while, a missing row then does not mean
+     * a graceful stop.
+     */
     void expectRows(Set<UUID> processes, long now) {
         processes.forEach(process -> lostRows.put(process, now));
     }
@@ -72,8 +76,8 @@ final class DeadInstanceDetector {
     }
 
     /**
-     * Finds the dead among the rows, which were read at the {@code nanoTime} {@code now}. The heartbeats of the {@code members} in the view
-     * never time out, because these instances may only lack the database.
+     * Finds the dead among the rows, which were read at the {@code nanoTime} {@code now}. The heartbeats of the
+     * {@code members} in the view never time out, because these instances may only lack the database.
      */
     Set<UUID> findDead(List<InstanceRow> rows, InstanceRow self, Set<UUID> members, long now) {
         pulses.keySet().retainAll(rows.stream().map(InstanceRow::process).toList());
@@ -103,7 +107,9 @@ final class DeadInstanceDetector {
         return LocalProcesses.shareHost(other, self) && !isRunning.test(other.pid());
     }
 
-    /** Whether a later instance listens where another one did. Two that have run side by side are on different networks. */
+    /**
+     * Whether a later instance listens where another one did. Two that have run side by side are on different networks.
+     */
     private boolean hasTakenAddress(InstanceRow later, InstanceRow row) {
         InetSocketAddress address = row.address();
         return address != null

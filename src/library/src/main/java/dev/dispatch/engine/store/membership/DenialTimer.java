@@ -4,8 +4,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a pending permit becomes a denied one, which refuses calls and interrupts turns. Times are a {@code nanoTime}. Not thread-
- * safe.
+ * Decides when a pending permit becomes a denied one, which refuses calls and interrupts turns. Times are a
+ * {@code nanoTime}. Not thread- safe.
  */
 final class DenialTimer {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);

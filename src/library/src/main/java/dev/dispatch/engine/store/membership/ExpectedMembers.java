@@ -10,11 +10,11 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * The members whose absence from the view counts as a loss. These are the listed members, and the members that this instance has
- * reported, because another instance may have listed them by now.
+ * The members whose absence from the view counts as a loss. These are the listed members, and the members that this
+ * instance has reported, because another instance may have listed them by now.
  *
- * <p>They are tracked by member id, not by process. A process that rejoins has a new member id and no data, so that is a loss, too. Not
- * thread-safe.
+ * <p>They are tracked by member id, not by process. A process that rejoins has a new member id and no data, so that is
+ * a loss, too. Not thread-safe.
  */
 final class ExpectedMembers {
     private final Map<UUID, Peer> expected = new TreeMap<>();
@@ -41,7 +41,10 @@ final class ExpectedMembers {
         expected.putAll(members);
     }
 
-    /** Moves to a later epoch. A member that was lost after it was reported still counts, because the list may be older than that loss. */
+    /**
+     * Moves to a later epoch. A member that was lost after it was reported still counts, because the list may be older
+     * than that loss.
+     */
     void advance(MemberList next) {
         if (!reported.isEmpty()) {
             expected.keySet().retainAll(reported.keySet());

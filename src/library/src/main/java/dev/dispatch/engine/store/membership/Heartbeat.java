@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the heartbeat of this instance to the database, and reads a {@link MembershipSnapshot} of all instances. Only one thread may call {@link
- * #beat} and {@link #deregister}; any thread may call the other methods.
+ * Writes the heartbeat of this instance to the database, and reads a {@link MembershipSnapshot} of all instances. Only
+ * one thread may call {@link #beat} and {@link #deregister}; any thread may call the other methods.
  */
 public final class Heartbeat {
 
@@ -182,7 +182,9 @@ public final class Heartbeat {
                 PauseTable.among(clusters));
     }
 
-    /** An evicted instance counts as lost too, because survivors load its rosters long before its heartbeat times out. */
+    /**
+     * An evicted instance counts as lost too, because survivors load its rosters long before its heartbeat times out.
+     */
     private void noteLosses(Collection<InstanceRow> rows, Set<UUID> dead, MemberList list) {
         MemberList before = latest().map(MembershipSnapshot::list).orElse(list);
         List<InstanceRow> lost = rows.stream()

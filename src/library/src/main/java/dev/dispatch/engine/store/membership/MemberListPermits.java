@@ -22,11 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Derives the permit of this instance from the member list and the view. The permit is granted while the instance is listed, sees all
- * listed members, and has read the list since its last freeze. After the loss of a member, only a new epoch grants it again.
+ * Derives the permit of this instance from the member list and the view. The permit is granted while the instance is
+ * listed, sees all listed members, and has read the list since its last freeze. After the loss of a member, only a new
+ * epoch grants it again.
  *
- * <p>Otherwise the permit is pending at first, so that calls wait during a quick failover. It is denied when the {@link DenialTimer}
- * expires, or at once after an eviction. Thread-safe, and never blocks.
+ * <p>Otherwise the permit is pending at first, so that calls wait during a quick failover. It is denied when the
+ * {@link DenialTimer} expires, or at once after an eviction. Thread-safe, and never blocks.
  */
 public final class MemberListPermits implements PermitSource {
 
@@ -217,7 +218,9 @@ public final class MemberListPermits implements PermitSource {
         }
     }
 
-    /** Whether no loss, freeze or eviction is unresolved. This can also hold for a new instance that is not listed yet. */
+    /**
+     * Whether no loss, freeze or eviction is unresolved. This can also hold for a new instance that is not listed yet.
+     */
     private boolean isInSync(Watchdog watchdog) {
         return !hasLoss
                 && !isEvicted
@@ -290,8 +293,8 @@ public final class MemberListPermits implements PermitSource {
     }
 
     /**
-     * Answers a ping: whether this instance is in sync, and sees the sender. It does not compare epochs, because the database can fail before
-     * all instances have read the epoch of a join.
+     * Answers a ping: whether this instance is in sync, and sees the sender. It does not compare epochs, because the
+     * database can fail before all instances have read the epoch of a join.
      */
     public boolean actsWith(UUID process) {
         var unused = permit();

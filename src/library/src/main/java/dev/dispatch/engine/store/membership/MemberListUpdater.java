@@ -16,11 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the member list when members join or are lost. Each instance reports the members of its {@link ClusterSide} in the database. When all
- * of them have reported the same members in one epoch, a compare-and-set makes these members the next list.
+ * Changes the member list when members join or are lost. Each instance reports the members of its {@link ClusterSide}
+ * in the database. When all of them have reported the same members in one epoch, a compare-and-set makes these members
+ * the next list.
  *
- * <p>The view of one instance would not suffice. Hazelcast removes members one at a time, so after a split a view can still contain
- * members of the other side. Not thread-safe.
+ * <p>The view of one instance would not suffice. Hazelcast removes members one at a time, so after a split a view can
+ * still contain members of the other side. Not thread-safe.
  *
  * <p>The list and the heartbeats must never move to other columns, so that an incompatible version notices the cluster,
  * and waits.
@@ -62,7 +63,10 @@ public final class MemberListUpdater {
         unchangedSince = changedAt = nanoTime.getAsLong();
     }
 
-    /** Writes a heartbeat, reads the list, and changes it if that is due. Blocks. Returns the pause until the next call, in milliseconds. */
+    /**
+     * Writes a heartbeat, reads the list, and changes it if that is due. Blocks. Returns the pause until the next call,
+     * in milliseconds.
+     */
     public long step() {
         Optional<MembershipSnapshot> read = heartbeat.beat(ClusterSide.processes(member.view()));
         read.ifPresent(permits::accept);
@@ -121,8 +125,8 @@ public final class MemberListUpdater {
     }
 
     /**
-     * A loss needs a new epoch even if the processes stay the same, as when a new member vanishes after it was reported. Perhaps only one
-     * instance has seen that loss, so each instance also answers the report of another one.
+     * A loss needs a new epoch even if the processes stay the same, as when a new member vanishes after it was
+     * reported. Perhaps only one instance has seen that loss, so each instance also answers the report of another one.
      */
     private boolean needsNewList(ClusterSide side) {
         Set<UUID> members = ClusterSide.processes(side.proposal());
@@ -135,8 +139,8 @@ public final class MemberListUpdater {
     }
 
     /**
-     * Reports these members. An empty report withdraws an earlier one. Even an instance with nothing to report writes a row, because the
-     * others take an instance without one for an older version.
+     * Reports these members. An empty report withdraws an earlier one. Even an instance with nothing to report writes a
+     * row, because the others take an instance without one for an older version.
      */
     private void report(MembershipSnapshot read, Map<UUID, Peer> members) {
         permits.expect(members);
@@ -150,8 +154,9 @@ public final class MemberListUpdater {
     /**
      * Repairs the list after the database went back in time, by writing the known list under a higher epoch.
      *
-     * <p>New instances may have begun to act on the restored database. Only an instance with a permit may evict them. An instance without a
-     * permit waits for such an instance. If none comes, it keeps the stored members and raises only the epoch.
+     * <p>New instances may have begun to act on the restored database. Only an instance with a permit may evict them.
+     * An instance without a permit waits for such an instance. If none comes, it keeps the stored members and raises
+     * only the epoch.
      */
     private boolean restore(MembershipSnapshot read, MemberList known) {
         boolean mayOverwrite = (permits.permit().isGranted() && !member.isCallerOnly())

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Starts and stops the parts of this package. It lives longer than the Hazelcast member: the member needs the rows of the others to find them, and
- * the others need the reports of this instance until its member has left.
+ * Starts and stops the parts of this package. It lives longer than the Hazelcast member: the member needs the rows of
+ * the others to find them, and the others need the reports of this instance until its member has left.
  */
 public final class MembershipService implements MemberConfigCustomizer {
     /** How long a stop waits for a database that does not answer. */
@@ -136,14 +136,17 @@ public final class MembershipService implements MemberConfigCustomizer {
         return started;
     }
 
-    /** Must be called when the engine has started. An earlier reset of the member would fail the operations of the start. */
+    /**
+     * Must be called when the engine has started. An earlier reset of the member would fail the operations of the
+     * start.
+     */
     public void allowResets() {
         resetsAllowed.complete(true);
     }
 
     /**
-     * Waits until this instance may act, and returns false after the timeout. It does not wait for a database that has never answered, so that the
-     * application can start during an outage.
+     * Waits until this instance may act, and returns false after the timeout. It does not wait for a database that has
+     * never answered, so that the application can start during an outage.
      */
     public boolean awaitPermit(Duration timeout) {
         PermitSource started = Objects.requireNonNull(permits);
@@ -152,7 +155,9 @@ public final class MembershipService implements MemberConfigCustomizer {
                 timeout);
     }
 
-    /** Denies the permit for good, and deletes the rows of this instance. Idempotent. The member must have shut down. */
+    /**
+     * Denies the permit for good, and deletes the rows of this instance. Idempotent. The member must have shut down.
+     */
     public synchronized void stop() {
         if (!isStopped) {
             Optional.ofNullable(permits).ifPresent(MemberListPermits::close);

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects the state of all instances for the console and for health. It sends requests only when it is read, and
- * never uses the database. The components of its public records are the fields of the API. Thread-safe.
+ * Collects the state of all instances for the console and for health. It sends requests only when it is read, and never
+ * uses the database. The components of its public records are the fields of the API. Thread-safe.
  */
 public final class Overview {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -148,7 +148,9 @@ public final class Overview {
         PeerQuery.answer(hazelcast.getUserContext(), DescribeInstance.class, question -> answer());
     }
 
-    /** Adds the protocol, and what does not change while this instance runs. {@code version} is that of the application. */
+    /**
+     * Adds the protocol, and what does not change while this instance runs. {@code version} is that of the application.
+     */
     public static void configure(Config config, @Nullable String version) {
         MemberAttributeConfig attributes = config.getMemberAttributeConfig()
                 .setAttribute(MemberConfig.HOST, HostName.local())
@@ -188,7 +190,10 @@ public final class Overview {
                 departures.recent());
     }
 
-    /** Says why this instance may not act, or else that it lacks memory or misses the others; null if all is well. Asks no other instance. */
+    /**
+     * Says why this instance may not act, or else that it lacks memory or misses the others; null if all is well. Asks
+     * no other instance.
+     */
     public @Nullable String warning() {
         String trouble = instances.gate().closedReason();
         return trouble != null

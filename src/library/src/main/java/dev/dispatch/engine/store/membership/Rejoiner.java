@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings an unlisted instance back into the cluster: the instance drops its rosters, and joins the listed instances. Retries with
- * backoff. Nothing is merged. Not thread-safe.
+ * Brings an unlisted instance back into the cluster: the instance drops its rosters, and joins the listed instances.
+ * Retries with backoff. Nothing is merged. Not thread-safe.
  */
 final class Rejoiner {
     private static final Duration MIN_BACKOFF = Duration.ofMillis(500);
@@ -52,8 +52,9 @@ final class Rejoiner {
     }
 
     /**
-     * Whether it is worth trying to join a process. A process without a heartbeat since the start of this one has probably crashed. Each
-     * attempt leaves the present cluster, so attempts would only separate the new instances from each other.
+     * Whether it is worth trying to join a process. A process without a heartbeat since the start of this one has
+     * probably crashed. Each attempt leaves the present cluster, so attempts would only separate the new instances from
+     * each other.
      */
     private static boolean mayAnswer(MembershipSnapshot snapshot, UUID process) {
         return snapshot.wasSeenAlive(process) && !snapshot.hasOlderVersion(process);

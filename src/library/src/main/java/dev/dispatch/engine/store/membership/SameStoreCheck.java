@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses the start of an instance that has joined a cluster with another store. It asks the oldest member for the last heartbeat that the member
- * has written, and looks for that heartbeat in its own database. Another database has none, and a copy of the database has only an earlier one.
+ * Refuses the start of an instance that has joined a cluster with another store. It asks the oldest member for the last
+ * heartbeat that the member has written, and looks for that heartbeat in its own database. Another database has none,
+ * and a copy of the database has only an earlier one.
  */
 record SameStoreCheck(HazelcastMember member, Heartbeat heartbeat, DatabaseDirectory directory) {
     private static final Logger log = LoggerFactory.getLogger(SameStoreCheck.class);

@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits for conditions while the instance starts. Each wait throws a {@link StartRefusedException} if the instance is stopped meanwhile. */
+/**
+ * Waits for conditions while the instance starts. Each wait throws a {@link StartRefusedException} if the instance is
+ * stopped meanwhile.
+ */
 record StartupWait(BooleanSupplier isStopped) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);

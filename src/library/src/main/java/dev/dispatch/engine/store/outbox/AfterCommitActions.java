@@ -14,14 +14,19 @@ import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Collects the actions of one transaction, and runs them when it has committed. It follows savepoints and suspensions. */
+/**
+ * Collects the actions of one transaction, and runs them when it has committed. It follows savepoints and suspensions.
+ */
 final class AfterCommitActions implements TransactionSynchronization {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final List<Runnable> actions = new ArrayList<>();
 
-    /** The workers for which the transaction has written rows. A savepoint removes none, because a needless wake-up call does no harm. */
+    /**
+     * The workers for which the transaction has written rows. A savepoint removes none, because a needless wake-up call
+     * does no harm.
+     */
     private final Map<WakeUpBatcher, Set<WorkerId>> written = new HashMap<>();
 
     /** The number of actions at each savepoint. */
@@ -89,8 +94,9 @@ final class AfterCommitActions implements TransactionSynchronization {
     }
 
     /**
-     * JPA flushes during the commit. If the callback of an entity has registered this object then, it has missed {@link
-     * #beforeCompletion}, but is still in time. An object that is registered after the commit misses this call too, and is late.
+     * JPA flushes during the commit. If the callback of an entity has registered this object then, it has missed
+     * {@link #beforeCompletion}, but is still in time. An object that is registered after the commit misses this call
+     * too, and is late.
      */
     @Override
     public void afterCommit() {

@@ -24,8 +24,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies rows of the outbox, and answers the ordinal of a {@link Result} for each. Their receipts deduplicate the rows; see {@link
- * OutboxHandler#apply}.
+ * Applies rows of the outbox, and answers the ordinal of a {@link Result} for each. Their receipts deduplicate the
+ * rows; see {@link OutboxHandler#apply}.
  *
  * @param limit of a mailbox
  * @param keepsDeadlineOrder whether messages can go before a {@link MissedDeadline}. Needs
@@ -54,8 +54,8 @@ public record ApplyOutbox(
     /**
      * A row with what the roster cannot know by itself.
      *
-     * @param previous the row of the same worker that must be applied first; null if the outbox has none. So a backup that has missed
-     *     a command keeps the order
+     * @param previous the row of the same worker that must be applied first; null if the outbox has none. So a backup
+     *     that has missed a command keeps the order
      * @param replacement the command for a put whose worker exists; else null
      */
     public record Change(
@@ -131,7 +131,10 @@ public record ApplyOutbox(
         return roster.calls().enlist(NO_ID, NewWorkers.of(List.of(row.worker())), row.enlistAt()) > 0;
     }
 
-    /** Neither a full mailbox nor a full heap may delay a terminate, which would turn the message into a dead letter anyway. */
+    /**
+     * Neither a full mailbox nor a full heap may delay a terminate, which would turn the message into a dead letter
+     * anyway.
+     */
     private boolean forward(WorkerRoster roster, Change change) {
         RosterMail mail = roster.mail();
         PendingRow row = change.row();

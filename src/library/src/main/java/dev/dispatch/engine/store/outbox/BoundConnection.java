@@ -10,8 +10,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Inspects the connection that Spring has bound to this thread for one data source. Unlike {@link CurrentTransaction}, it needs the
- * JDBC classes of Spring. It uses reflection, because Spring does not expose this state, and because JPA may be absent.
+ * Inspects the connection that Spring has bound to this thread for one data source. Unlike {@link CurrentTransaction},
+ * it needs the JDBC classes of Spring. It uses reflection, because Spring does not expose this state, and because JPA
+ * may be absent.
  */
 final class BoundConnection {
     private final DataSource dataSource;
@@ -34,9 +35,9 @@ final class BoundConnection {
     }
 
     /**
-     * Whether this thread still holds the connection of a completed transaction, as in a listener after the commit. False if the
-     * thread also holds a connection to another database, because then this one may belong to an outer transaction that is still
-     * open.
+     * Whether this thread still holds the connection of a completed transaction, as in a listener after the commit.
+     * False if the thread also holds a connection to another database, because then this one may belong to an outer
+     * transaction that is still open.
      */
     boolean isLeftFromCompletedTransaction() {
         return TransactionSynchronizationManager.isActualTransactionActive()
@@ -52,7 +53,10 @@ final class BoundConnection {
         return (Boolean) call(holder, "isTransactionActive");
     }
 
-    /** Whether JPA has ended the transaction of a connection. Hibernate calls its post-commit listeners before Spring learns of that. */
+    /**
+     * Whether JPA has ended the transaction of a connection. Hibernate calls its post-commit listeners before Spring
+     * learns of that.
+     */
     private static boolean isEndedByJpa(ConnectionHolder connection) {
         if (hasBegun(connection)) {
             return false; // by a manager for JDBC

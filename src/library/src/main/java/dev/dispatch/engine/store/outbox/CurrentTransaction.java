@@ -8,8 +8,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * The Spring transaction of this thread, on any database. Also works in an application that lacks the transaction classes of
- * Spring.
+ * The Spring transaction of this thread, on any database. Also works in an application that lacks the transaction
+ * classes of Spring.
  */
 public final class CurrentTransaction {
 

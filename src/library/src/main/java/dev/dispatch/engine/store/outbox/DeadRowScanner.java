@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Keeps the dead rows of the outbox from delaying the saves. PostgreSQL keeps a deleted row as long as an old transaction
- * may see it, and each query along an index visits such rows again.
+ * Keeps the dead rows of the outbox from delaying the saves. PostgreSQL keeps a deleted row as long as an old
+ * transaction may see it, and each query along an index visits such rows again.
  *
  * <p>After a slow read of the relay, another thread scans the outbox and counts its dead rows, unless the statistics
  * show that there are few. While there are many, the scans go on, and tell the relay where the {@link LiveRows} are.
@@ -47,7 +47,10 @@ public final class DeadRowScanner {
             SELECT max(last_value) FROM pg_sequences \
             WHERE format('%I.%I', schemaname, sequencename) = pg_get_serial_sequence(?, 'id')""";
 
-    /** Uses the index of a pass. So the scan visits the same dead rows, and marks those that no transaction needs any more. */
+    /**
+     * Uses the index of a pass. So the scan visits the same dead rows, and marks those that no transaction needs any
+     * more.
+     */
     private static final String SELECT_WORKERS = """
             SELECT name, kind, min(id), max(id), count(*) FROM dispatch_outbox \
             GROUP BY name, kind ORDER BY name, kind LIMIT\s""" + LiveRows.MAX_WORKERS;

@@ -5,8 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Finds the {@link LastRows} of workers with long backlogs, and scans only the rows that are new since the last call. That misses a row
- * which commits late, so an entry expires. A longer backlog expires later, which keeps the load on the database constant. Not thread-safe.
+ * Finds the {@link LastRows} of workers with long backlogs, and scans only the rows that are new since the last call.
+ * That misses a row which commits late, so an entry expires. A longer backlog expires later, which keeps the load on
+ * the database constant. Not thread-safe.
  */
 final class LastRowsCache {
 

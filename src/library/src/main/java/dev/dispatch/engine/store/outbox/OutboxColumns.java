@@ -21,8 +21,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Maps a change to its row of {@code dispatch_outbox}, and back. For SEND, the column {@code state} has a JSON object with the message and
- * the initial state. The body and that state are strings in it, so their bytes stay exact.
+ * Maps a change to its row of {@code dispatch_outbox}, and back. For SEND, the column {@code state} has a JSON object
+ * with the message and the initial state. The body and that state are strings in it, so their bytes stay exact.
  */
 public final class OutboxColumns {
 
@@ -69,7 +69,10 @@ public final class OutboxColumns {
                 .put("initial", initial));
     }
 
-    /** Reads a row as if no other followed it. Also needs {@code last_gone}, the time at which an ended worker of that name was enlisted. */
+    /**
+     * Reads a row as if no other followed it. Also needs {@code last_gone}, the time at which an ended worker of that
+     * name was enlisted.
+     */
     static PendingRow read(ResultSet row) throws SQLException {
         OutboxReceipt receipt = new OutboxReceipt(row.getString("name"), row.getLong("id"), row.getLong("created_at"));
         String operation = row.getString("operation");

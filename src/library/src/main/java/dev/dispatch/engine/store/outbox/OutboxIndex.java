@@ -105,7 +105,9 @@ sealed class OutboxIndex permits BoundedIndex {
         this.jdbc = JdbcClient.create(dialect.committedOnly(jdbc));
     }
 
-    /** The next entries of some kinds. One statement reads all entries of a worker, so none overtakes an earlier one. */
+    /**
+     * The next entries of some kinds. One statement reads all entries of a worker, so none overtakes an earlier one.
+     */
     List<Entry> entries(Position from, Set<String> kinds, int limit) {
         List<Entry> entries = new ArrayList<>(select(afterPosition() + OF_KINDS, from.parameters(kinds), limit));
         if (dialect.pagesWithinFirstColumn() && entries.size() < limit) {
@@ -123,8 +125,8 @@ sealed class OutboxIndex permits BoundedIndex {
     }
 
     /**
-     * The entries with the names of these workers, and their rows if those are small. The query also returns the entries
-     * of other kinds, so the limit also bounds how many entries it scans.
+     * The entries with the names of these workers, and their rows if those are small. The query also returns the
+     * entries of other kinds, so the limit also bounds how many entries it scans.
      */
     List<Entry> entries(Set<WorkerId> workers, int limit) {
         Set<String> kinds =

@@ -2,7 +2,9 @@ package dev.dispatch.engine.store.outbox;
 
 import java.util.List;
 
-/** Rows of the outbox. Those of each worker begin with its oldest row, are in the order of their ids, and have no gap. */
+/**
+ * Rows of the outbox. Those of each worker begin with its oldest row, are in the order of their ids, and have no gap.
+ */
 public record OutboxPage(List<PendingRow> rows, Rest rest) {
 
     /** What the outbox has besides, apart from the rows that the {@link WorkerBackoff} postpones. */

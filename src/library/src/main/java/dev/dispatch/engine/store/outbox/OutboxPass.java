@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * One pass over the outbox, worker by worker. It takes the first rows of each worker, and jumps over the others in the index. So its cost
- * does not depend on the length of a backlog. Not thread-safe.
+ * One pass over the outbox, worker by worker. It takes the first rows of each worker, and jumps over the others in the
+ * index. So its cost does not depend on the length of a backlog. Not thread-safe.
  */
 final class OutboxPass {
 
@@ -27,8 +27,8 @@ final class OutboxPass {
     private int windowSize = FEW_ROWS;
 
     /**
-     * The highest id in the outbox after the first page. A worker whose rows all have higher ids waits for the next pass. Otherwise a steady
-     * stream of new names could keep this pass from ending.
+     * The highest id in the outbox after the first page. A worker whose rows all have higher ids waits for the next
+     * pass. Otherwise a steady stream of new names could keep this pass from ending.
      */
     private long lastId = Long.MAX_VALUE;
 

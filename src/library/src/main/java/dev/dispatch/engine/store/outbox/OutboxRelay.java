@@ -29,12 +29,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the rows of the outbox to the rosters of this instance. The rows of one worker are applied in the order of their ids.
- * A row is deleted by the save that stores its effect. The relay finds rows in two ways:
+ * Applies the rows of the outbox to the rosters of this instance. The rows of one worker are applied in the order of
+ * their ids. A row is deleted by the save that stores its effect. The relay finds rows in two ways:
  *
  * <ul>
- *   <li>When a wake-up call names workers, the relay reads their rows at once. So these rows do not wait behind the backlog of other workers.
- *   <li>A pass over the whole outbox finds all other rows: those of a fan-out, of a lost wake-up call, or of a worker that had to wait.
+ *   <li>When a wake-up call names workers, the relay reads their rows at once. So these rows do not wait behind the
+ *       backlog of other workers.
+ *   <li>A pass over the whole outbox finds all other rows: those of a fan-out, of a lost wake-up call, or of a worker
+ *       that had to wait.
  * </ul>
  *
  * <p>Only the save loop calls it, except for {@link #requestPass}.
@@ -48,10 +50,16 @@ public final class OutboxRelay implements Relay {
     /** How often to poll. A wake-up call is lost if its process ends right after the commit. */
     static final long POLL_MILLIS = 1_000;
 
-    /** How soon applied rows are saved. The outbox keeps them meanwhile, so many rows and their short turns can share a save. */
+    /**
+     * How soon applied rows are saved. The outbox keeps them meanwhile, so many rows and their short turns can share a
+     * save.
+     */
     private static final long SAVE_MILLIS = 200;
 
-    /** The same for a worker that gets rows often. Each wake-up call reads its applied rows again, until a save deletes them. */
+    /**
+     * The same for a worker that gets rows often. Each wake-up call reads its applied rows again, until a save deletes
+     * them.
+     */
     private static final long EARLY_SAVE_MILLIS = 20;
 
     /** How long the relay waits for busy rosters, for each worker of a page. The wait is its back pressure. */
@@ -76,7 +84,10 @@ public final class OutboxRelay implements Relay {
         /** Reserves memory for a row, and returns false if the heaps are full. */
         boolean reserve(long bytes);
 
-        /** The command that gives a worker the state of a row. Null if this instance cannot compute the schedule; the row then waits. */
+        /**
+         * The command that gives a worker the state of a row. Null if this instance cannot compute the schedule; the
+         * row then waits.
+         */
         WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row);
     }
 
@@ -109,7 +120,9 @@ public final class OutboxRelay implements Relay {
     private boolean hasPassProgressed;
     private volatile boolean needsPass;
 
-    /** When the last page or pass without progress has ended. The next one waits for a while, unless it is requested. */
+    /**
+     * When the last page or pass without progress has ended. The next one waits for a while, unless it is requested.
+     */
     private volatile long stuckAt;
 
     /** {@code kinds} may grow later. */
@@ -251,7 +264,10 @@ public final class OutboxRelay implements Relay {
         return due;
     }
 
-    /** A roster refuses the rows if it is saved after this query, so no key can slip from the roster to the store unseen. */
+    /**
+     * A roster refuses the rows if it is saved after this query, so no key can slip from the roster to the store
+     * unseen.
+     */
     private Set<OutboxReceipt> findRepeats(OutboxPage page, Set<WorkerId> due) {
         List<PendingRow> withKeys = page.rows().stream()
                 .filter(row -> row.message() != null && row.message().key() != null && due.contains(row.workerId()))

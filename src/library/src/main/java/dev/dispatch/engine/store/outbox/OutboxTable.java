@@ -18,11 +18,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.RowMapper;
 
-/** Reads and deletes the rows of {@code dispatch_outbox}, on the connections of the store. {@link OutboxInserter} and saves insert them. Thread-safe. */
+/**
+ * Reads and deletes the rows of {@code dispatch_outbox}, on the connections of the store. {@link OutboxInserter} and
+ * saves insert them. Thread-safe.
+ */
 public final class OutboxTable {
     private static final int NAMES_PER_QUERY = 10_000;
 
-    /** Looks up each row by its id, name and kind, so either index serves. With outdated statistics, a join could scan a whole index. */
+    /**
+     * Looks up each row by its id, name and kind, so either index serves. With outdated statistics, a join could scan a
+     * whole index.
+     */
     private static final String DELETE_ARRAYS = """
             DELETE FROM dispatch_outbox WHERE ctid = ANY (ARRAY(SELECT \
             (SELECT o.ctid FROM dispatch_outbox o WHERE o.id = r.id AND o.created_at = r.created_at AND o.name = r.name AND o.kind = r.kind) \

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param operation a text, because it may be an operation that only a newer version knows
  * @param worker has only a name, unless the operation is ENLIST or PUT, or a SEND that may create its worker
  * @param message null unless the operation is SEND, and also if such a row is damaged
- * @param enlistAt when a new worker counts as enlisted. This is the time of the row, but always after the time of an ended
- *     worker with the same name
+ * @param enlistAt when a new worker counts as enlisted. This is the time of the row, but always after the time of an
+ *     ended worker with the same name
  * @param isFollowed whether the outbox has a later row other than SEND for the same worker, also beyond this page
  * @param isTerminated whether one of those later rows is a TERMINATE
  */

@@ -7,13 +7,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Tells the owners of workers that the outbox has rows for them. Best effort, because each owner also polls. Never blocks. Thread-safe.
+ * Tells the owners of workers that the outbox has rows for them. Best effort, because each owner also polls. Never
+ * blocks. Thread-safe.
  *
  * @param rosters of any kind, because all kinds share the same partitions
  */
 public record RelayNotifier(BatchingRosters rosters) {
 
-    /** The most workers that one wake-up call names. With more, the commit is a fan-out. Its call names no workers, so that it does not delay other commits. */
+    /**
+     * The most workers that one wake-up call names. With more, the commit is a fan-out. Its call names no workers, so
+     * that it does not delay other commits.
+     */
     static final int MAX_NAMED = 100;
 
     /** A wake-up call for the rows of these workers, or of all workers if it names none. */

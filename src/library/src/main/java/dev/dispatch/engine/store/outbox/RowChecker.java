@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides whether a row of the outbox can be applied, and warns of rows that it cannot read or that wait long. Not thread-safe. */
+/**
+ * Decides whether a row of the outbox can be applied, and warns of rows that it cannot read or that wait long. Not
+ * thread-safe.
+ */
 final class RowChecker {
     private static final int MAX_LOGGED = 1_000;
 

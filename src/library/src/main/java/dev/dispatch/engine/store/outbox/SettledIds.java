@@ -5,9 +5,9 @@ import java.util.List;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Finds an id up to which no further row can appear in an outbox of PostgreSQL. Rows do not commit in the order of their
- * ids. But a transaction locks the table before it draws an id, and keeps the lock until it ends. So an id is settled
- * when all transactions have ended that had the lock after the id was drawn. Not thread-safe.
+ * Finds an id up to which no further row can appear in an outbox of PostgreSQL. Rows do not commit in the order of
+ * their ids. But a transaction locks the table before it draws an id, and keeps the lock until it ends. So an id is
+ * settled when all transactions have ended that had the lock after the id was drawn. Not thread-safe.
  */
 final class SettledIds {
 

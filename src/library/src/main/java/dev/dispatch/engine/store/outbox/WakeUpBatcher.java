@@ -16,8 +16,8 @@ import java.util.function.LongSupplier;
  * almost as much processor time as a call for many. So one call for each commit would leave little time for turns. The
  * rows are safe in the outbox meanwhile.
  *
- * <p>A call waits only if many others would join it, and then for a multiple of the partition thread's lag. So a quiet kind
- * never waits, and a busy kind waits only briefly if its instance keeps up. Never blocks. Thread-safe.
+ * <p>A call waits only if many others would join it, and then for a multiple of the partition thread's lag. So a quiet
+ * kind never waits, and a busy kind waits only briefly if its instance keeps up. Never blocks. Thread-safe.
  */
 final class WakeUpBatcher {
     private static final int DELAY_PER_LAG = 8;
@@ -49,7 +49,8 @@ final class WakeUpBatcher {
     /**
      * Wakes the owners of the workers for which one commit has written rows.
      *
-     * @param onlyEnlists whether the commit only enlists workers. Others never wait, because a message may have a deadline
+     * @param onlyEnlists whether the commit only enlists workers. Others never wait, because a message may have a
+     *     deadline
      */
     void wake(Set<WorkerId> workers, boolean onlyEnlists) {
         long delay = onlyEnlists && workers.size() <= RelayNotifier.MAX_NAMED ? nextDelayNanos() : 0;

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Slows the relay down for workers that take few or none of their rows: the mailbox is full, a row is damaged, or the store rejects the
- * worker, so that no save deletes its applied rows. Two rules apply to such a worker:
+ * Slows the relay down for workers that take few or none of their rows: the mailbox is full, a row is damaged, or the
+ * store rejects the worker, so that no save deletes its applied rows. Two rules apply to such a worker:
  *
  * <ul>
  *   <li>It gets twice as many rows as it took in its last try.

@@ -29,8 +29,9 @@ import org.springframework.util.ErrorHandler;
  *
  * <ul>
  *   <li>Each step saves the rosters that calls or turns wait for: see {@link SaveQueue} and {@link GroupCommit}.
- *   <li>About once a second, and after each change of the cluster, a step first <em>reviews</em> all rosters of this instance. It unloads stale
- *       rosters ({@link MarkComparison}), loads missing ones ({@link RosterLoader}), and saves the results of turns.
+ *   <li>About once a second, and after each change of the cluster, a step first <em>reviews</em> all rosters of this
+ *       instance. It unloads stale rosters ({@link MarkComparison}), loads missing ones ({@link RosterLoader}), and
+ *       saves the results of turns.
  *   <li>{@link Housekeeping} comes last.
  *   <li>In a graceful shutdown, the steps run the {@link ShutdownSave} instead.
  * </ul>
@@ -44,7 +45,10 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     private static final long STANDBY_MILLIS = 250;
     private static final long MAX_BACKOFF_MILLIS = 1_000;
 
-    /** How many workers of wake-up calls can wait in each queue for the next step. A pass finds the rows of further workers. */
+    /**
+     * How many workers of wake-up calls can wait in each queue for the next step. A pass finds the rows of further
+     * workers.
+     */
     private static final int MAX_NAMED = 500;
 
     private final CommitContext context;
@@ -106,7 +110,9 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         requestReview();
     }
 
-    /** Requests a review with a pass over the outbox, such as because rosters may have moved. Any thread may call it. */
+    /**
+     * Requests a review with a pass over the outbox, such as because rosters may have moved. Any thread may call it.
+     */
     public void requestReview() {
         relay.requestPass();
         isReviewRequested.set(true);
@@ -140,7 +146,10 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         }
     }
 
-    /** Asks the loop to apply the rows that the outbox has for these workers, or for all workers if none is given. Any thread may call it. */
+    /**
+     * Asks the loop to apply the rows that the outbox has for these workers, or for all workers if none is given. Any
+     * thread may call it.
+     */
     public void requestRelay(Collection<WorkerId> workers) {
         BlockingQueue<WorkerId> named = workers.size() == 1 ? namedAlone : namedInBatches;
         if (workers.isEmpty() || !workers.stream().allMatch(named::offer)) {
@@ -150,8 +159,8 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     }
 
     /**
-     * Blocks until the rosters that this instance owns are loaded. Returns earlier if they do not fit, if the store fails, stops, or makes no progress for 30 s, or
-     * if this thread is interrupted.
+     * Blocks until the rosters that this instance owns are loaded. Returns earlier if they do not fit, if the store
+     * fails, stops, or makes no progress for 30 s, or if this thread is interrupted.
      */
     public void awaitLoaded() {
         long start = nanoTime.getAsLong();
@@ -227,7 +236,10 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         return loaded.containsAll(owned.ids()) || heapShortage() != null ? loaded : Set.of();
     }
 
-    /** The step of an instance that may not act. It saves nothing, but maintains the tables, because one of them holds the member list. */
+    /**
+     * The step of an instance that may not act. It saves nothing, but maintains the tables, because one of them holds
+     * the member list.
+     */
     private long standBy(boolean mayStop) {
         nextReview.shortenTo(0);
         if (maintenance.isDue()) {

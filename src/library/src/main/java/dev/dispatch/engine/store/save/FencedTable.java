@@ -35,7 +35,10 @@ public interface FencedTable extends StoreTable {
 
     /** Work that no save depends on; see {@link Housekeeping}. */
     interface Cleanup {
-        /** Deletes at most so many expired rows, and returns whether work is left. {@code loaded} are the rosters of this instance. */
+        /**
+         * Deletes at most so many expired rows, and returns whether work is left. {@code loaded} are the rosters of
+         * this instance.
+         */
         boolean runBatch(Set<RosterId> loaded, int rows, long now);
     }
 
@@ -58,9 +61,9 @@ public interface FencedTable extends StoreTable {
     Map<RosterId, Mark> marks(Set<RosterId> rosters);
 
     /**
-     * Fills empty rosters with their workers and messages. Holds the workers that must wait for their rows of the outbox.
-     * Passes on complete rosters after each
-     * page, perhaps none. The receiver may use this table. The pages need not be consistent, because the first save of a roster checks its mark.
+     * Fills empty rosters with their workers and messages. Holds the workers that must wait for their rows of the
+     * outbox. Passes on complete rosters after each page, perhaps none. The receiver may use this table. The pages need
+     * not be consistent, because the first save of a roster checks its mark.
      */
     void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver);
 
@@ -68,7 +71,8 @@ public interface FencedTable extends StoreTable {
     long heapBytes(RosterId roster);
 
     /**
-     * Writes all checkpoints in one transaction, or none. After a {@link StoreException}, the transaction may have committed, or may still commit.
+     * Writes all checkpoints in one transaction, or none. After a {@link StoreException}, the transaction may have
+     * committed, or may still commit.
      *
      * @param epoch the epoch that the member list must have at the commit; 0 if there is no list
      * @param now the time of the end for living rows whose worker is missing in a full checkpoint

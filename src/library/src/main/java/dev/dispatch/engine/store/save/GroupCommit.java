@@ -57,7 +57,8 @@ final class GroupCommit {
     }
 
     /**
-     * Saves the rosters that answer in time, and fit into the transaction. If the store rejects some workers, it repeats the transaction without them.
+     * Saves the rosters that answer in time, and fit into the transaction. If the store rejects some workers, it
+     * repeats the transaction without them.
      *
      * @return false if the gate or the store has refused the save; the rosters must be compared then
      */

@@ -12,7 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Deletes expired rows after the saves, in small batches. A failure only postpones the work, and is no outage. Not thread-safe. */
+/**
+ * Deletes expired rows after the saves, in small batches. A failure only postpones the work, and is no outage. Not
+ * thread-safe.
+ */
 final class Housekeeping {
     private static final int MAX_ROWS = 1_000;
     private static final long RETRY_MILLIS = 1_000;

@@ -12,8 +12,9 @@ import java.util.function.ToLongFunction;
 /**
  * Decides which missing rosters fit into the heaps. The others wait in the store, until more instances have joined.
  *
- * <p>Usually all fit, so a load simply begins. Only when it has used its part of the free memory does the planner ask the store for the sizes
- * of the rest. It never gives out more than that part at once, because the backups of other loads arrive meanwhile. Not thread-safe.
+ * <p>Usually all fit, so a load simply begins. Only when it has used its part of the free memory does the planner ask
+ * the store for the sizes of the rest. It never gives out more than that part at once, because the backups of other
+ * loads arrive meanwhile. Not thread-safe.
  */
 final class LoadPlanner {
 

@@ -22,7 +22,9 @@ final class LostRowRepair {
         this.comparison = comparison;
     }
 
-    /** Runs the maintenance of the table, and requests the full saves that it calls for. Returns whether there are any. */
+    /**
+     * Runs the maintenance of the table, and requests the full saves that it calls for. Returns whether there are any.
+     */
     boolean checkAndRepair(OwnedRosters owned) {
         unconfirmed.addAll(maintenance.run(owned.ids(), owned.loaded()).rosters());
         if (unconfirmed.isEmpty()) {

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds stale rosters, such as a promoted backup that has missed a change. It reads the marks in the store, and lets each roster compare that
- * mark with its own history. A roster that lacks stored changes is unloaded, so the {@link RosterLoader} reads it again. Not thread-safe.
+ * Finds stale rosters, such as a promoted backup that has missed a change. It reads the marks in the store, and lets
+ * each roster compare that mark with its own history. A roster that lacks stored changes is unloaded, so the
+ * {@link RosterLoader} reads it again. Not thread-safe.
  */
 final class MarkComparison {
 

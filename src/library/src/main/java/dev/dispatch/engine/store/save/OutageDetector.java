@@ -14,23 +14,27 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Decides when the store of an application counts as away: after two failures in a row, or while it is silent. Silence is one long wait
- * for a connection, a statement or a commit. The work between those waits never counts, however long a save takes.
+ * Decides when the store of an application counts as away: after two failures in a row, or while it is silent. Silence
+ * is one long wait for a connection, a statement or a commit. The work between those waits never counts, however long a
+ * save takes.
  *
  * <p>It logs one warning for each outage. The {@link CommitLoop} reports to it, and any thread may ask it.
  */
 final class OutageDetector implements WaitListener {
 
     /**
-     * A wait that outlasts this time may have been a freeze of this process. So when a thread first finds its {@link Watchdog} expired, the
-     * store has this time again.
+     * A wait that outlasts this time may have been a freeze of this process. So when a thread first finds its
+     * {@link Watchdog} expired, the store has this time again.
      */
     private static final Duration GRACE = Duration.ofMillis(750);
 
     /** A wait gets its grace only once, because nobody renews the watchdog regularly. */
     private static final Duration NEVER = Duration.ofNanos(Long.MAX_VALUE);
 
-    /** Short silences are logged once in this period, because a program that blocks the store in one transaction does so in many. */
+    /**
+     * Short silences are logged once in this period, because a program that blocks the store in one transaction does so
+     * in many.
+     */
     private static final Duration SILENCE_WARNING_INTERVAL = Duration.ofMinutes(10);
 
     /** Each silence of this length is logged, because it is more likely an outage than a blocking transaction. */

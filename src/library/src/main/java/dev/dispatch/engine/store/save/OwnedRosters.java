@@ -15,7 +15,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What a {@link CommitLoop} knows about the rosters that its instance owns, as of the last {@link #refresh}. Not thread-safe. */
+/**
+ * What a {@link CommitLoop} knows about the rosters that its instance owns, as of the last {@link #refresh}. Not
+ * thread-safe.
+ */
 final class OwnedRosters {
 
     /** Longer than the drain before a shutdown, during which rosters move away. */
@@ -41,7 +44,10 @@ final class OwnedRosters {
         this.nanoTime = nanoTime;
     }
 
-    /** Asks each roster for its summary, and reports the unsaved changes to the {@link CommitStatus}. Returns the answers that came in time. */
+    /**
+     * Asks each roster for its summary, and reports the unsaved changes to the {@link CommitStatus}. Returns the
+     * answers that came in time.
+     */
     Answers<RosterId, Summary> refresh() {
         Long now = nanoTime.getAsLong();
         ids = rosters.own();

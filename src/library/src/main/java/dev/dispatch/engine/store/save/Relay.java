@@ -7,10 +7,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Carries the rows of the outbox into the rosters. The {@link CommitLoop} calls it on its own thread, between two saves.
+ * Carries the rows of the outbox into the rosters. The {@link CommitLoop} calls it on its own thread, between two
+ * saves.
  *
- * <p>{@code storedMarks} are the rosters that may be changed, each with the mark of its last save. The methods that apply rows return how long
- * their save may wait. Times are in milliseconds.
+ * <p>{@code storedMarks} are the rosters that may be changed, each with the mark of its last save. The methods that
+ * apply rows return how long their save may wait. Times are in milliseconds.
  */
 public interface Relay {
 
@@ -23,6 +24,8 @@ public interface Relay {
     /** The time until the next page of a pass is due. */
     long untilPass();
 
-    /** Applies the next page of a pass. A save must come first, so that the page has no rows which are applied already. */
+    /**
+     * Applies the next page of a pass. A save must come first, so that the page has no rows which are applied already.
+     */
     long continuePass(Map<RosterId, Mark> storedMarks, RosterRequests requests);
 }

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads missing rosters from the store. A load ends with the save of a fresh mark. That save fails if another instance has saved the roster
- * during the load. If it succeeds, no earlier copy of the roster can save any more. Not thread-safe.
+ * Reads missing rosters from the store. A load ends with the save of a fresh mark. That save fails if another instance
+ * has saved the roster during the load. If it succeeds, no earlier copy of the roster can save any more. Not
+ * thread-safe.
  */
 final class RosterLoader {
 

@@ -28,8 +28,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Sends the commands of a {@link CommitLoop} to rosters. A roster that moves, or whose backup is frozen, answers late, and must not hold up the
- * calls of all others. So the loop goes on with the answers that it has, and gets a late one when it repeats its request. Not thread-safe.
+ * Sends the commands of a {@link CommitLoop} to rosters. A roster that moves, or whose backup is frozen, answers late,
+ * and must not hold up the calls of all others. So the loop goes on with the answers that it has, and gets a late one
+ * when it repeats its request. Not thread-safe.
  */
 public final class RosterRequests {
 
@@ -37,8 +38,8 @@ public final class RosterRequests {
     private static final long QUIET_MILLIS = 100;
 
     /**
-     * A late request is sent again after this time, because Hazelcast would wait 5 s for a backup that has moved. Further repetitions back off,
-     * because a huge roster is simply slow.
+     * A late request is sent again after this time, because Hazelcast would wait 5 s for a backup that has moved.
+     * Further repetitions back off, because a huge roster is simply slow.
      */
     private static final long FIRST_REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -84,7 +85,10 @@ public final class RosterRequests {
         stepAt = nanoTime.getAsLong();
     }
 
-    /** Whether an answer of this step was missing, or was a late one that may be outdated. A request without an answer may have run. */
+    /**
+     * Whether an answer of this step was missing, or was a late one that may be outdated. A request without an answer
+     * may have run.
+     */
     boolean isIncomplete() {
         return isIncomplete;
     }

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Bounds a transaction by whole checkpoints. The smallest go first, because calls wait for them. The others queue up here, and each later
- * transaction takes the oldest along. Not thread-safe.
+ * Bounds a transaction by whole checkpoints. The smallest go first, because calls wait for them. The others queue up
+ * here, and each later transaction takes the oldest along. Not thread-safe.
  */
 final class SaveBacklog {
     private static final long MAX_BYTES = 16 << 20;

@@ -60,7 +60,10 @@ final class SaveQueue {
         return flush(permit);
     }
 
-    /** Saves the rosters that have unsaved changes. Each batch takes the waiting rosters along, so a call waits for one batch at most. */
+    /**
+     * Saves the rosters that have unsaved changes. Each batch takes the waiting rosters along, so a call waits for one
+     * batch at most.
+     */
     void saveInBatches(Map<RosterId, SaveLog.Summary> summaries, Permit permit) {
         Map<RosterId, Long> rows = new TreeMap<>();
         summaries.forEach((id, summary) -> {
@@ -75,7 +78,10 @@ final class SaveQueue {
         }
     }
 
-    /** Saves the rejected workers again, roster by roster. If the store rejected too many rows at once, that would count as an outage. */
+    /**
+     * Saves the rejected workers again, roster by roster. If the store rejected too many rows at once, that would count
+     * as an outage.
+     */
     void retryRejected(Collection<RosterId> ids, Permit permit) {
         for (RosterId id : ids) {
             Map<RosterId, Boolean> answered = requests.submit(List.of(id), any -> new SaveCommand.RetryRejected());

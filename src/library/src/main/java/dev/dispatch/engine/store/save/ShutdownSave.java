@@ -12,10 +12,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The last save of a graceful shutdown. It is complete when the store has all changes that the rosters had when the save began.
+ * The last save of a graceful shutdown. It is complete when the store has all changes that the rosters had when the
+ * save began.
  *
- * <p>It covers the rosters of other instances, too. Their owner may be shutting down at the same time, and this instance may have changed them
- * after the owner's last save. Not thread-safe.
+ * <p>It covers the rosters of other instances, too. Their owner may be shutting down at the same time, and this
+ * instance may have changed them after the owner's last save. Not thread-safe.
  */
 final class ShutdownSave {
 
@@ -26,7 +27,10 @@ final class ShutdownSave {
     private final MarkComparison comparison;
     private final SaveQueue saves;
 
-    /** The number of the mark that the store must reach for each roster. It is fixed, because other instances may go on making changes. */
+    /**
+     * The number of the mark that the store must reach for each roster. It is fixed, because other instances may go on
+     * making changes.
+     */
     private final Map<RosterId, Long> targets = new HashMap<>();
 
     /** The rosters that are not known to have reached their target. */
@@ -101,8 +105,9 @@ final class ShutdownSave {
     }
 
     /**
-     * Frequent turns are normally saved only now and then, so the rosters of this instance must add them to their unsaved changes first. That
-     * includes a roster that has just moved away, because its new owner may have finished its own last save before the move.
+     * Frequent turns are normally saved only now and then, so the rosters of this instance must add them to their
+     * unsaved changes first. That includes a roster that has just moved away, because its new owner may have finished
+     * its own last save before the move.
      */
     private SaveCommand<Summary> summaryCommand(RosterId id) {
         return owned.wasOwnedRecently(id) ? new SaveCommand.QueueDeferredChanges() : new SaveCommand.Summarize();

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when the store gets the results of frequent turns, which rosters defer: within a second, unless that would exceed 1,000 rows or
- * 1 MB a second in all kinds together. It is a token bucket. If it never allows a save, {@link SaveLog#SAVE_PERIOD_MILLIS} still holds.
- * Not thread-safe.
+ * Decides when the store gets the results of frequent turns, which rosters defer: within a second, unless that would
+ * exceed 1,000 rows or 1 MB a second in all kinds together. It is a token bucket. If it never allows a save,
+ * {@link SaveLog#SAVE_PERIOD_MILLIS} still holds. Not thread-safe.
  */
 final class TurnSaveRate {
     private static final long BYTES_PER_MILLI = 1_000;
@@ -19,8 +19,8 @@ final class TurnSaveRate {
     private static final long INTERVAL_MILLIS = CommitLoop.REVIEW_MILLIS - 100;
 
     /**
-     * Enough credit to catch up after a stall. An instance below the rate defers at most a quarter of a period's turns, so a third leaves a
-     * margin. More credit would make a busy instance save each worker twice in a period.
+     * Enough credit to catch up after a stall. An instance below the rate defers at most a quarter of a period's turns,
+     * so a third leaves a margin. More credit would make a busy instance save each worker twice in a period.
      */
     private static final long MAX_CREDIT = SaveLog.SAVE_PERIOD_MILLIS / 3;
 

@@ -62,7 +62,9 @@ public record CauseChain(List<Throwable> chain) {
         return chain.size() < MAX_DEPTH;
     }
 
-    /** Returns one line of about 1,000 characters at most. Neither a long message nor a long chain hides the root cause. */
+    /**
+     * Returns one line of about 1,000 characters at most. Neither a long message nor a long chain hides the root cause.
+     */
     public String message() {
         List<String> causes = new ArrayList<>();
         String wrapper = text(failure());
@@ -102,8 +104,8 @@ public record CauseChain(List<Throwable> chain) {
     }
 
     /**
-     * Returns the types and frames, without the messages, which differ between workers. Leaves out the frames that call a turn, and the middle of a
-     * long chain.
+     * Returns the types and frames, without the messages, which differ between workers. Leaves out the frames that call
+     * a turn, and the middle of a long chain.
      */
     public String stackTrace() {
         StringBuilder text = new StringBuilder();

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs one sort of problems of a kind, such as its failed and slow turns. It has a rate limit, because thousands of turns may fail while a service is down.
- * Thread-safe.
+ * Logs one sort of problems of a kind, such as its failed and slow turns. It has a rate limit, because thousands of
+ * turns may fail while a service is down. Thread-safe.
  */
 public final class FailureLog {
     /** Lines with a stack trace count separately, so that a flood of known failures does not hide a new one. */
@@ -38,7 +38,10 @@ public final class FailureLog {
         this(kind, "A turn of", "More turns of " + kind + " fail or time out", nanos);
     }
 
-    /** Each line has {@code subject} before the name of the worker. The line at the rate limit begins with {@code overflow}. */
+    /**
+     * Each line has {@code subject} before the name of the worker. The line at the rate limit begins with
+     * {@code overflow}.
+     */
     public FailureLog(String kind, String subject, String overflow, LongSupplier nanos) {
         this.subject = subject;
         this.overflow = overflow;

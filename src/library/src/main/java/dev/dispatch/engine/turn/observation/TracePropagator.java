@@ -6,7 +6,9 @@ import org.jspecify.annotations.Nullable;
 public interface TracePropagator {
     TracePropagator NONE = new TracePropagator() {};
 
-    /** The trace context of this thread, as a W3C {@code traceparent} of 55 characters at most; null without a trace. */
+    /**
+     * The trace context of this thread, as a W3C {@code traceparent} of 55 characters at most; null without a trace.
+     */
     default @Nullable String current() {
         return null;
     }

@@ -1,6 +1,4 @@
-/**
- * Describes and logs failed turns, and carries traces from callers to turns.
- */
+/** Describes and logs failed turns, and carries traces from callers to turns. */
 @NullMarked
 package dev.dispatch.engine.turn.observation;
 

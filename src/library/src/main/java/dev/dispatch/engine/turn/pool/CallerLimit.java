@@ -7,8 +7,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the deadlock in which callers hold all connections of a pool, while the workers that they wait for need one. Each
- * kind has its own limit, and {@link PoolCallers} has the rules. Thread-safe.
+ * Ends the deadlock in which callers hold all connections of a pool, while the workers that they wait for need one.
+ * Each kind has its own limit, and {@link PoolCallers} has the rules. Thread-safe.
  */
 public final class CallerLimit {
     /** Refuses nothing. */

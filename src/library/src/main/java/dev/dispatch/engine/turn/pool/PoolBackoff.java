@@ -1,8 +1,9 @@
 package dev.dispatch.engine.turn.pool;
 
 /**
- * A ceiling for the turns of a kind that queue inside a pool, where the {@link PoolGate} cannot hold them back. For example, a turn reads, calls
- * a service, and then needs a second connection to write. As in congestion control, the ceiling drops at once and recovers slowly. Not thread-safe.
+ * A ceiling for the turns of a kind that queue inside a pool, where the {@link PoolGate} cannot hold them back. For
+ * example, a turn reads, calls a service, and then needs a second connection to write. As in congestion control, the
+ * ceiling drops at once and recovers slowly. Not thread-safe.
  */
 final class PoolBackoff {
     /** A queue that ends within this time is harmless. */
@@ -25,7 +26,10 @@ final class PoolBackoff {
         return ceiling;
     }
 
-    /** Notes that turns queue inside a pool. {@code working} turns wait for no connection, so the pool can serve about that many. */
+    /**
+     * Notes that turns queue inside a pool. {@code working} turns wait for no connection, so the pool can serve about
+     * that many.
+     */
     void onCongestion(int working, long now) {
         if (Math.abs(now - uncongestedAt) > TOLERATED_MILLIS) {
             ceiling = Math.min(ceiling, Math.max(1, working * 3 / 4));

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 
 /**
  * The callers that hold a connection of one pool while they wait for workers. They are in a deadlock if they hold all
- * connections, a turn of a called kind waits for one, and no caller has come or gone for a second. One caller then gives
- * up, which frees a connection. Thread-safe.
+ * connections, a turn of a called kind waits for one, and no caller has come or gone for a second. One caller then
+ * gives up, which frees a connection. Thread-safe.
  *
  * <p>Callers may hold the whole pool until then, because most receivers need no connection, and open-in-view is the
  * default.
@@ -86,7 +86,9 @@ final class PoolCallers {
         return true;
     }
 
-    /** Whether a caller may go on waiting for its reply. It never fails fast, because its message cannot be taken back. */
+    /**
+     * Whether a caller may go on waiting for its reply. It never fails fast, because its message cannot be taken back.
+     */
     synchronized boolean mayAwaitReply(CallerLimit.Wait caller) {
         return !(severalHoldAllConnections() && isStalled() && yieldsToTurn(caller));
     }

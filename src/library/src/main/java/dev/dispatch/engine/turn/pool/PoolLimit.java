@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The back pressure of the {@linkplain PoolGate gates} on one kind. While turns wait at a gate, the kind begins only a few more turns than have
- * passed. The others stay in their rosters, where they need no thread and can still be paused. If the kind reaches its limit
- * and no turn waits, the limit grows, up to the ceiling of the {@link PoolBackoff}.
+ * The back pressure of the {@linkplain PoolGate gates} on one kind. While turns wait at a gate, the kind begins only a
+ * few more turns than have passed. The others stay in their rosters, where they need no thread and can still be paused.
+ * If the kind reaches its limit and no turn waits, the limit grows, up to the ceiling of the {@link PoolBackoff}.
  *
  * <p>The threads of turns call {@link #openTicket}. Only the loop of the kind calls the other methods.
  */
@@ -57,7 +57,10 @@ public final class PoolLimit {
         this.limit = gates.isEmpty() ? maximum : Math.min(maximum, INITIAL_LIMIT);
     }
 
-    /** Makes the calling thread wait at the gates until it closes the ticket. Returns null if the application has no pool. */
+    /**
+     * Makes the calling thread wait at the gates until it closes the ticket. Returns null if the application has no
+     * pool.
+     */
     public @Nullable PoolTicket openTicket() {
         if (lanes.isEmpty()) {
             return null;

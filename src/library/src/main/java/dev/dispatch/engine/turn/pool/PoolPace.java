@@ -80,7 +80,9 @@ final class PoolPace {
         nests = true;
     }
 
-    /** Learns from a turn that has held its first connection for {@code firstHold}, and all of them for {@code hold}. */
+    /**
+     * Learns from a turn that has held its first connection for {@code firstHold}, and all of them for {@code hold}.
+     */
     synchronized void onEnd(long turnMillis, long firstHold, long hold, long now) {
         double later = (double) Math.min(turnMillis, hold - firstHold + grownMillis);
         long stillValidMillis = validMillis - Math.abs(now - endedAt);

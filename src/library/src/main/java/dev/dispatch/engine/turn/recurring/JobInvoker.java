@@ -20,7 +20,10 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ReflectionUtils;
 
-/** Calls a {@link Recurring} method through the proxy of its bean, so that advice such as {@code @Transactional} applies. Thread-safe. */
+/**
+ * Calls a {@link Recurring} method through the proxy of its bean, so that advice such as {@code @Transactional}
+ * applies. Thread-safe.
+ */
 final class JobInvoker {
     private static final String NO_SCHEDULED = "remove @Scheduled, which would also run the method at each instance";
     private static final String NO_ASYNC =
@@ -48,7 +51,10 @@ final class JobInvoker {
         }
     }
 
-    /** Finds the same mistakes in a subclass, or in a repeated annotation. Released programs start with these, so they only get a warning. */
+    /**
+     * Finds the same mistakes in a subclass, or in a repeated annotation. Released programs start with these, so they
+     * only get a warning.
+     */
     private void warnOfMistakesIn(Class<?> type) {
         Method method = AopUtils.getMostSpecificMethod(job.method(), type);
         boolean isScheduled = !AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class)

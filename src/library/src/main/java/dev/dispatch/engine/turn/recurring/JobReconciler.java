@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one worker for each job that an instance has. It enlists the missing jobs of this instance, and terminates the jobs that no instance
- * has. It never changes a living job, so a pause survives a deploy. Each instance runs a reconciler, because both changes are idempotent.
- * Thread-safe.
+ * Keeps one worker for each job that an instance has. It enlists the missing jobs of this instance, and terminates the
+ * jobs that no instance has. It never changes a living job, so a pause survives a deploy. Each instance runs a
+ * reconciler, because both changes are idempotent. Thread-safe.
  */
 public final class JobReconciler implements Runnable {
     /** How often {@link #run} must be called. */
@@ -29,7 +29,9 @@ public final class JobReconciler implements Runnable {
 
     private static final Duration INTERVAL = Duration.ofSeconds(30);
 
-    /** How long a job outlives its last instance, so that a restart of that instance keeps the pause and the deadline. */
+    /**
+     * How long a job outlives its last instance, so that a restart of that instance keeps the pause and the deadline.
+     */
     private static final Duration GRACE_PERIOD = Duration.ofMinutes(1);
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -56,7 +58,10 @@ public final class JobReconciler implements Runnable {
         this.clock = clock;
     }
 
-    /** Reconciles if an instance has come or gone, or the interval has passed. If the workers are unavailable, the next call retries. */
+    /**
+     * Reconciles if an instance has come or gone, or the interval has passed. If the workers are unavailable, the next
+     * call retries.
+     */
     @Override
     public synchronized void run() {
         Instant now = clock.instant();

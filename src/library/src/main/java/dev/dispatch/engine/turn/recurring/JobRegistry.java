@@ -25,7 +25,10 @@ public final class JobRegistry implements SmartInitializingSingleton {
     private final ConfigurableEnvironment environment;
     private final Map<String, JobWorker.Definition> jobs = new TreeMap<>();
 
-    /** Refuses the start if a method or its annotation is invalid. Creates no bean, because the beans may inject {@link Workers}. */
+    /**
+     * Refuses the start if a method or its annotation is invalid. Creates no bean, because the beans may inject
+     * {@link Workers}.
+     */
     public JobRegistry(List<RecurringMethod> methods, BeanFactory beans) {
         environment = beans.getBean(ConfigurableEnvironment.class);
         Map<String, RecurringMethod> byName = new HashMap<>();

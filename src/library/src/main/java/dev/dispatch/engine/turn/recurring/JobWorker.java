@@ -7,7 +7,9 @@ import dev.dispatch.worker.Worker;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the turns of all jobs, by calling the {@link Recurring} method that has the name of the worker. Thread-safe. */
+/**
+ * Takes the turns of all jobs, by calling the {@link Recurring} method that has the name of the worker. Thread-safe.
+ */
 final class JobWorker implements Worker<Job> {
     record Definition(Schedule schedule, JobInvoker invoker) {}
 

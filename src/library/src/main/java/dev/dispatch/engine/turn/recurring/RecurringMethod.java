@@ -54,7 +54,9 @@ public record RecurringMethod(String bean, Class<?> type, Method method, Recurri
         }
     }
 
-    /** Most beans are Spring's own, so skipping them shortens the start. Spring's sample applications share its package. */
+    /**
+     * Most beans are Spring's own, so skipping them shortens the start. Spring's sample applications share its package.
+     */
     private static boolean isSpringClass(Class<?> type) {
         return type.getName().startsWith("org.springframework.")
                 && !type.getName().startsWith("org.springframework.samples.");
@@ -70,7 +72,9 @@ public record RecurringMethod(String bean, Class<?> type, Method method, Recurri
         }
     }
 
-    /** An imported bean has the full name of its class. The job has the name that it would have after a component scan. */
+    /**
+     * An imported bean has the full name of its class. The job has the name that it would have after a component scan.
+     */
     private String defaultName() {
         String simple = bean.substring(Math.max(bean.lastIndexOf('.'), bean.lastIndexOf('$')) + 1);
         return StringUtils.uncapitalizeAsProperty(simple) + "." + method.getName();

@@ -99,8 +99,8 @@ class PoolLimitTests {
     }
 
     /**
-     * For a moment, HikariCP counts a thread that gets its connection as both active and waiting. The gate forgets such a count
-     * when time passes, but the clock of these tests stands still.
+     * For a moment, HikariCP counts a thread that gets its connection as both active and waiting. The gate forgets such
+     * a count when time passes, but the clock of these tests stands still.
      */
     private ApplicationPool countingOnce(ApplicationPool real) {
         return new ApplicationPool(
