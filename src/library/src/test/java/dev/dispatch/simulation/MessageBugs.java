@@ -97,7 +97,7 @@ record MessageBugs(WorkerSimulation world) {
                         answer.awaitsSave(),
                         answer.recordedAt(),
                         answer.isAtHome(),
-                        answer.news(),
+                        answer.events(),
                         answer.pipelines());
     }
 

@@ -1,6 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.cluster.protocol.Call;
+import dev.dispatch.engine.cluster.protocol.DurableCommand;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
@@ -114,7 +114,9 @@ final class MessageChecker {
                 && roster.isLoaded()
                 && roster.processedCommands().answerTo(send.command()) == null
                 && !send.isConflict(
-                        answer instanceof Call.Reply reply ? reply.answer() : (int) Objects.requireNonNull(answer));
+                        answer instanceof DurableCommand.Reply reply
+                                ? reply.answer()
+                                : (int) Objects.requireNonNull(answer));
     }
 
     /** The sender relies on the confirmation of a backup, even if that backup has missed earlier changes. */

@@ -1,7 +1,7 @@
 package dev.dispatch.simulation;
 
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.cluster.protocol.Call;
+import dev.dispatch.engine.cluster.protocol.DurableCommand;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.SaveLog;
@@ -165,8 +165,8 @@ enum PlantedBug {
             MessageBugs messageBugs) {
         WorkerRoster roster = replica.roster();
         Object replacement = operation;
-        if (roster != null && operation instanceof Call call && this != NONE) {
-            Call changed = new Call(tamper(call.request(), roster, messageBugs));
+        if (roster != null && operation instanceof DurableCommand call && this != NONE) {
+            DurableCommand changed = new DurableCommand(tamper(call.request(), roster, messageBugs));
             changed.setHazelcastInstance(owner.instance.hazelcast);
             replacement = changed;
         } else if (roster != null
@@ -177,8 +177,8 @@ enum PlantedBug {
         return (EntryProcessor<Integer, Roster, R>) replacement;
     }
 
-    private Call.Request tamper(Call.Request call, WorkerRoster roster, MessageBugs messageBugs) {
-        return new Call.Request(
+    private DurableCommand.Request tamper(DurableCommand.Request call, WorkerRoster roster, MessageBugs messageBugs) {
+        return new DurableCommand.Request(
                 call.kind(),
                 this == UPDATE_IGNORES_REVISION && call.command() instanceof WorkerCommand.UpdateWorker update
                         ? withPresentRevision(update, roster)

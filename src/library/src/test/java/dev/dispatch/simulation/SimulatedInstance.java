@@ -68,7 +68,7 @@ final class SimulatedInstance {
     final RosterClient calls;
     final Acknowledgments acknowledgments;
 
-    /** Serves the relay and takes the news. Callers use {@link #workers}, which waits in virtual time. */
+    /** Serves the relay and takes the events. Callers use {@link #workers}, which waits in virtual time. */
     final KindClient<State> kindClient;
 
     final SimulatedMerges merges;
@@ -133,7 +133,7 @@ final class SimulatedInstance {
                 thread -> spawn(world.random.nextInt(3), thread),
                 world::handle,
                 store,
-                (name, roster, news) -> kindClient.onNews(roster, news));
+                (name, roster, events) -> kindClient.onEvents(roster, events));
         stepping = new SimulatedThread(
                 time, this::after, () -> Math.max(TurnInternals.step(loop), permit().isGranted() ? 0 : POLL_MILLIS));
     }

@@ -5,8 +5,8 @@ import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.partition.NoDataMemberInClusterException;
-import dev.dispatch.engine.cluster.protocol.Call;
-import dev.dispatch.engine.cluster.protocol.MemoryCall;
+import dev.dispatch.engine.cluster.protocol.DurableCommand;
+import dev.dispatch.engine.cluster.protocol.MemoryCommand;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
@@ -65,7 +65,8 @@ final class SimulatedInvocation<R extends @Nullable Object> {
         } else if (world.faults.strikes(Fault.DELAYED_SENDS)) {
             world.log("%s delays %s", caller, this);
             caller.instance.after(
-                    world.faults.delay(processor instanceof Call), () -> caller.send(owner, () -> arrive(owner)));
+                    world.faults.delay(processor instanceof DurableCommand),
+                    () -> caller.send(owner, () -> arrive(owner)));
         } else {
             caller.send(owner, () -> arrive(owner));
         }
@@ -201,9 +202,9 @@ final class SimulatedInvocation<R extends @Nullable Object> {
     }
 
     private Object command() {
-        return processor instanceof Call call
+        return processor instanceof DurableCommand call
                 ? call.request().command()
-                : processor instanceof MemoryCall inMemory ? inMemory.command() : processor;
+                : processor instanceof MemoryCommand inMemory ? inMemory.command() : processor;
     }
 
     @Override

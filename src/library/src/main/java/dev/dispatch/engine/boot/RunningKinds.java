@@ -23,7 +23,7 @@ import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.save.CrashCheck;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.NamingStrategyCheck;
-import dev.dispatch.engine.turn.NewsListener;
+import dev.dispatch.engine.turn.RosterEventListener;
 import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.engine.turn.TurnLoopLifecycle;
 import dev.dispatch.engine.turn.pool.ApplicationPool;
@@ -184,9 +184,9 @@ final class RunningKinds {
         ReplicatingClient rosterClient = rosterClient(kind.kind().name());
         Committer committer = store.map(WorkerStore::commitLoop).orElse(null);
         StoredKeys keys = store.map(WorkerStore::keys).orElse(null);
-        NewsListener listener = (name, roster, news) -> {
-            kind.onNews(roster, news);
-            events.on(name, roster, news);
+        RosterEventListener listener = (name, roster, happened) -> {
+            kind.onEvents(roster, happened);
+            events.on(name, roster, happened);
         };
         TurnLoopLifecycle<?> turns = new TurnLoopLifecycle<>(
                 kind.kind(),

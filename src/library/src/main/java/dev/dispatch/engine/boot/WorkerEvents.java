@@ -1,8 +1,8 @@
 package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.call.WorkerEventPublisher;
-import dev.dispatch.engine.model.value.RosterNews;
-import dev.dispatch.engine.turn.NewsListener;
+import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.turn.RosterEventListener;
 import dev.dispatch.worker.Workers;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -19,7 +19,7 @@ import org.springframework.util.ErrorHandler;
  * Publishes the events of workers in order on a thread of its own, so that no listener holds up a turn. The queue is
  * bounded, and the thread exists only while there are events. Thread-safe.
  */
-final class WorkerEvents implements NewsListener, AutoCloseable {
+final class WorkerEvents implements RosterEventListener, AutoCloseable {
     static final int CAPACITY = 50_000;
 
     private static final int IDLE_SECONDS = 30;
@@ -47,8 +47,8 @@ final class WorkerEvents implements NewsListener, AutoCloseable {
     }
 
     @Override
-    public void on(String kind, int roster, RosterNews news) {
-        publisher.on(kind, roster, news);
+    public void on(String kind, int roster, RosterEvents events) {
+        publisher.on(kind, roster, events);
     }
 
     private void drop() {

@@ -6,12 +6,12 @@ import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.CallHandler;
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.RosterNews;
+import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.StoreReader;
 import dev.dispatch.engine.store.WorkerStore;
@@ -99,10 +99,10 @@ public class KindClient<S> implements OutboxRelay.Kind {
      * Sends the replies of a roster to their callers, and forwards its follow-ups. Must follow {@link #open}. Does not
      * block.
      */
-    public void onNews(int roster, RosterNews news) {
+    public void onEvents(int roster, RosterEvents events) {
         Context shared = Objects.requireNonNull(context);
-        shared.acknowledgments().sendUnsaved(news.replies());
-        if (news.hasFollowUps()) {
+        shared.acknowledgments().sendUnsaved(events.replies());
+        if (events.hasFollowUps()) {
             shared.followUps().wake(new RosterId(kind.name(), roster));
         }
     }
@@ -189,7 +189,7 @@ public class KindClient<S> implements OutboxRelay.Kind {
     }
 
     /** See {@link StateUpdater#edit}. */
-    public CallHandler.UpdateResult edit(WorkerSnapshot worker, byte[] json) {
+    public CommandHandler.UpdateResult edit(WorkerSnapshot worker, byte[] json) {
         return workers.updater.edit(worker, json);
     }
 

@@ -2,7 +2,7 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.CallHandler;
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.engine.turn.pool.CallerLimit;
@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The implementation of {@link Workers} for one kind. It passes each call to the class that does that job. Thread-safe.
  *
- * <p>With a store, a change then goes through {@code DurableClient} and {@code CallDelivery} to {@code Call}, which
- * runs at the owner.
+ * <p>With a store, a change then goes through {@code DurableClient} and {@code CommandDelivery} to
+ * {@code DurableCommand}, which runs at the owner.
  */
 public class KindWorkers<S> implements Workers<S> {
 
@@ -166,19 +166,19 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public boolean run(String name) {
         rollbacks.check("run");
-        return steer(name, CallHandler.Control.RUN);
+        return steer(name, CommandHandler.Control.RUN);
     }
 
     @Override
     public boolean pause(String name) {
         rollbacks.check("pause");
-        return steer(name, CallHandler.Control.PAUSE);
+        return steer(name, CommandHandler.Control.PAUSE);
     }
 
     @Override
     public boolean resume(String name) {
         rollbacks.check("resume");
-        return steer(name, CallHandler.Control.RESUME);
+        return steer(name, CommandHandler.Control.RESUME);
     }
 
     @Override
@@ -188,7 +188,7 @@ public class KindWorkers<S> implements Workers<S> {
         return rosters.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0;
     }
 
-    private boolean steer(String name, CallHandler.Control steering) {
+    private boolean steer(String name, CommandHandler.Control steering) {
         onCommit.awaitListeners(name);
         return rosters.change(
                         named(name),

@@ -2,7 +2,7 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.CallHandler;
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.state.StateCodec.Decoded;
@@ -91,15 +91,15 @@ final class StateUpdater<S> {
         betweenTurns(name, worker -> {
             if (worker == null) {
                 return enlister.enlist(Map.of(name, state)) > 0
-                        ? CallHandler.UpdateResult.MADE
-                        : CallHandler.UpdateResult.OUTDATED;
+                        ? CommandHandler.UpdateResult.MADE
+                        : CommandHandler.UpdateResult.OUTDATED;
             }
             return replace(worker, commands.deadline(worker), state, json);
         });
     }
 
     /** Replaces a state by JSON from the console, unless the worker has changed since the snapshot. Does not retry. */
-    CallHandler.UpdateResult edit(WorkerSnapshot worker, byte[] json) {
+    CommandHandler.UpdateResult edit(WorkerSnapshot worker, byte[] json) {
         Decoded<S> edited = kind.codec().readEdited(json, WorkerEntry.of(worker).state());
         try {
             var unused = kind.timing(edited.state());
@@ -118,10 +118,10 @@ final class StateUpdater<S> {
         }
     }
 
-    private CallHandler.UpdateResult replace(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
+    private CommandHandler.UpdateResult replace(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
         rosters.reserve(HeapRegions.growth(WorkerEntry.of(worker).state(), json));
         WorkerCommand.UpdateWorker update = commands.forState(worker, before, state, json);
-        return CallHandler.UpdateResult.values()[rosters.change(worker.name(), update)];
+        return CommandHandler.UpdateResult.values()[rosters.change(worker.name(), update)];
     }
 
     private static IllegalStateException busyInTurn(String name) {
@@ -131,7 +131,7 @@ final class StateUpdater<S> {
     }
 
     /** Reads a worker and tries a change, until the change is made. The worker is null if there is none. */
-    private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, CallHandler.UpdateResult> change) {
+    private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, CommandHandler.UpdateResult> change) {
         // A turn never waits for a busy worker, and a look at its connections would count as its first use of a pool
         CallerLimit limit = CurrentTurn.isPresent() ? CallerLimit.NONE : callers.get();
         try (CallerLimit.Wait wait = limit.begin()) {
@@ -140,14 +140,16 @@ final class StateUpdater<S> {
     }
 
     private void retryUntilMade(
-            String name, Function<@Nullable WorkerSnapshot, CallHandler.UpdateResult> change, CallerLimit.Wait wait) {
+            String name,
+            Function<@Nullable WorkerSnapshot, CommandHandler.UpdateResult> change,
+            CallerLimit.Wait wait) {
         long start = System.nanoTime();
         for (long pause = 1; ; pause = Math.min(2 * pause, MAX_BACKOFF_MILLIS)) {
-            CallHandler.UpdateResult result = locks.withLock(name, () -> attempt(name, change));
-            if (result == CallHandler.UpdateResult.MADE) {
+            CommandHandler.UpdateResult result = locks.withLock(name, () -> attempt(name, change));
+            if (result == CommandHandler.UpdateResult.MADE) {
                 return;
             }
-            if (result == CallHandler.UpdateResult.BUSY && CurrentTurn.isPresent()) {
+            if (result == CommandHandler.UpdateResult.BUSY && CurrentTurn.isPresent()) {
                 throw busyInTurn(name);
             }
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
@@ -161,16 +163,18 @@ final class StateUpdater<S> {
     }
 
     /** Retries a conflict without backoff, because a conflict means that another change has completed. */
-    private CallHandler.UpdateResult attempt(
-            String name, Function<@Nullable WorkerSnapshot, CallHandler.UpdateResult> change) {
+    private CommandHandler.UpdateResult attempt(
+            String name, Function<@Nullable WorkerSnapshot, CommandHandler.UpdateResult> change) {
         WorkerSnapshot worker = reader.snapshot(name);
         if (worker != null && WorkerEntry.of(worker).holds().update() > clock.millis()) {
             // Yield to a remote caller that has lost a conflict. It would always lose against local ones
             LockSupport.parkNanos(YIELD_NANOS);
             worker = reader.snapshot(name);
         }
-        CallHandler.UpdateResult result = change.apply(worker);
-        for (int retries = 0; result == CallHandler.UpdateResult.OUTDATED && retries < IMMEDIATE_RETRIES; retries++) {
+        CommandHandler.UpdateResult result = change.apply(worker);
+        for (int retries = 0;
+                result == CommandHandler.UpdateResult.OUTDATED && retries < IMMEDIATE_RETRIES;
+                retries++) {
             result = change.apply(reader.snapshot(name));
         }
         return result;

@@ -2,8 +2,8 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.engine.model.value.RosterNews;
-import dev.dispatch.engine.turn.NewsListener;
+import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.turn.RosterEventListener;
 import dev.dispatch.worker.DeadLetterEvent;
 import dev.dispatch.worker.WorkerGaveUpEvent;
 import dev.dispatch.worker.Workers;
@@ -17,7 +17,8 @@ import org.springframework.context.ApplicationEventPublisher;
  *
  * @param executor runs the listeners
  */
-public record WorkerEventPublisher(ApplicationEventPublisher application, Executor executor) implements NewsListener {
+public record WorkerEventPublisher(ApplicationEventPublisher application, Executor executor)
+        implements RosterEventListener {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     /** Runs the listeners in the calling thread. */
@@ -26,11 +27,11 @@ public record WorkerEventPublisher(ApplicationEventPublisher application, Execut
     }
 
     @Override
-    public void on(String kind, int roster, RosterNews news) {
-        for (RosterNews.GaveUp worker : news.gaveUp()) {
+    public void on(String kind, int roster, RosterEvents events) {
+        for (RosterEvents.GaveUp worker : events.gaveUp()) {
             publish(new WorkerGaveUpEvent(kind, worker.name(), worker.attempts(), worker.failure()));
         }
-        for (Envelope letter : news.deadLetters()) {
+        for (Envelope letter : events.deadLetters()) {
             publish(eventOf(kind, letter));
         }
     }

@@ -44,24 +44,24 @@ public final class DurableClient extends ReplicatingClient {
         long start = nanoTime().getAsLong();
         Permit permit = awaitPermit(start, Gate.REFUSED);
         gate().admitChange();
-        List<CallDelivery> all = new ArrayList<>();
-        commands.forEach((key, command) -> all.add(new CallDelivery(this, key, command)));
+        List<CommandDelivery> all = new ArrayList<>();
+        commands.forEach((key, command) -> all.add(new CommandDelivery(this, key, command)));
         try {
             all.forEach(delivery -> delivery.sendIfDue(permit));
             await(all, start);
-            return all.stream().mapToInt(CallDelivery::answer).sum();
-        } catch (CallDelivery.Failure e) {
+            return all.stream().mapToInt(CommandDelivery::answer).sum();
+        } catch (CommandDelivery.Failure e) {
             throw new WorkersUnavailableException(e.getMessage() + "; " + effect(all), null);
         } finally {
-            all.forEach(CallDelivery::close);
+            all.forEach(CommandDelivery::close);
         }
     }
 
-    private void await(List<CallDelivery> all, long start) throws CallDelivery.Failure {
-        List<CallDelivery> open = new ArrayList<>(all);
+    private void await(List<CommandDelivery> all, long start) throws CommandDelivery.Failure {
+        List<CommandDelivery> open = new ArrayList<>(all);
         while (!open.isEmpty()) {
             open.get(0).awaitBriefly();
-            for (Iterator<CallDelivery> each = open.iterator(); each.hasNext(); ) {
+            for (Iterator<CommandDelivery> each = open.iterator(); each.hasNext(); ) {
                 if (each.next().isAcknowledged()) {
                     each.remove();
                 }
@@ -72,28 +72,28 @@ public final class DurableClient extends ReplicatingClient {
         }
     }
 
-    private void repeat(List<CallDelivery> open, long start) throws CallDelivery.Failure {
+    private void repeat(List<CommandDelivery> open, long start) throws CommandDelivery.Failure {
         Permit permit = gate().permit();
         boolean isLate = nanoTime().getAsLong() - start > CallTimes.TIMEOUT.toNanos();
         if (permit.isDenied() || isLate) {
-            throw new CallDelivery.Failure(permit.isGranted() ? open.get(0).waitReason() : permit.reason());
+            throw new CommandDelivery.Failure(permit.isGranted() ? open.get(0).waitReason() : permit.reason());
         }
         if (Thread.currentThread().isInterrupted()) {
-            throw new CallDelivery.Failure("Interrupted");
+            throw new CommandDelivery.Failure("Interrupted");
         }
         if (permit.isGranted()) {
             if (!gate().hasEnoughInstances()) {
-                throw new CallDelivery.Failure(gate().shortage());
+                throw new CommandDelivery.Failure(gate().shortage());
             }
             open.forEach(delivery -> delivery.sendIfDue(permit));
         }
     }
 
     /** Tells the caller of a failed call what has become of its change. */
-    private static String effect(List<CallDelivery> all) {
-        if (all.stream().allMatch(CallDelivery::awaitsSave)) {
+    private static String effect(List<CommandDelivery> all) {
+        if (all.stream().allMatch(CommandDelivery::awaitsSave)) {
             return "this call has already run in memory and may still be saved, so " + Gate.UNKNOWN;
         }
-        return all.stream().anyMatch(CallDelivery::mayHaveRun) ? Gate.UNKNOWN : Gate.REFUSED;
+        return all.stream().anyMatch(CommandDelivery::mayHaveRun) ? Gate.UNKNOWN : Gate.REFUSED;
     }
 }

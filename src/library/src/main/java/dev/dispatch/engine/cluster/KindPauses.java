@@ -130,8 +130,8 @@ public final class KindPauses {
         }
     }
 
-    private synchronized Known merge(Known news) {
-        for (KindPause pause : news.all()) {
+    private synchronized Known merge(Known other) {
+        for (KindPause pause : other.all()) {
             KindPause last = latest.get(pause.kind());
             if (last == null || pause.at().isAfter(last.at())) {
                 latest.put(pause.kind(), pause);

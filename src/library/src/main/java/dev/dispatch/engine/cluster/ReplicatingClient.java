@@ -1,7 +1,7 @@
 package dev.dispatch.engine.cluster;
 
 import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
-import dev.dispatch.engine.cluster.protocol.MemoryCall;
+import dev.dispatch.engine.cluster.protocol.MemoryCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instances;
@@ -43,7 +43,7 @@ public class ReplicatingClient extends RetryingClient {
 
     @Override
     public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
-        return this.<Integer>deliver(commands, MemoryCall::new, nanoTime().getAsLong(), gate().admitChange())
+        return this.<Integer>deliver(commands, MemoryCommand::new, nanoTime().getAsLong(), gate().admitChange())
                 .values()
                 .stream()
                 .mapToInt(Integer::intValue)

@@ -3,7 +3,7 @@ package dev.dispatch.engine.console;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.CallHandler;
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.grid.registry.PageRequest;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerQuery;
@@ -132,7 +132,7 @@ record ActionsController(KindLookup kinds) {
                                     part -> new WorkerCommand.ControlWorkers(
                                             command,
                                             part,
-                                            CallHandler.Control.valueOf(action.toUpperCase(Locale.ROOT)),
+                                            CommandHandler.Control.valueOf(action.toUpperCase(Locale.ROOT)),
                                             now));
             AuditLog.log(request, "%s %d of %s".formatted(PAST_TENSE.get(action), changed, subject));
             return changed;
@@ -187,7 +187,8 @@ record ActionsController(KindLookup kinds) {
         String change = "edited the state of '%s' of %s"
                 .formatted(worker.name(), kind.kind().name());
         try {
-            boolean isMade = kind.edit(worker, state.getBytes(StandardCharsets.UTF_8)) == CallHandler.UpdateResult.MADE;
+            boolean isMade =
+                    kind.edit(worker, state.getBytes(StandardCharsets.UTF_8)) == CommandHandler.UpdateResult.MADE;
             if (isMade) {
                 AuditLog.log(request, change);
             }

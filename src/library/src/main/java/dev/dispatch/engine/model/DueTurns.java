@@ -4,7 +4,7 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Answer;
 import dev.dispatch.engine.model.value.Exchange.Request;
-import dev.dispatch.engine.model.value.RosterNews;
+import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.NameIndex;
 import dev.dispatch.grid.roster.Roster;
@@ -123,7 +123,7 @@ final class DueTurns {
                     awaitsSave,
                     recordedAt,
                     true,
-                    RosterNews.NONE,
+                    RosterEvents.NONE,
                     pipelines);
         }
 

@@ -87,7 +87,7 @@ final class ExchangeHandler {
         long[] revoked = attempts.reconcile(exchange);
         Answer answer = dueTurns.handOut(exchange, request, revoked, watcher != null && watcher.takesPipelines())
                 .with(
-                        mail.takeNews(exchange.now()),
+                        mail.takeEvents(exchange.now()),
                         Math.min(mail.nextCleanupAt(), mail.followUps().nextReportAt()));
         home.attach(watcher, answer.nextTurnAt());
 

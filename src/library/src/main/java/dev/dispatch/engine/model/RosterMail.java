@@ -5,7 +5,7 @@ import dev.dispatch.engine.model.mailbox.MailChange;
 import dev.dispatch.engine.model.mailbox.Mailboxes;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.MailSnapshot;
-import dev.dispatch.engine.model.value.RosterNews;
+import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.grid.roster.NameIndex;
 import dev.dispatch.grid.roster.Roster;
 import java.util.List;
@@ -101,9 +101,9 @@ public final class RosterMail {
         return applied;
     }
 
-    /** Collects the news for the answer to an exchange of the home. */
-    RosterNews takeNews(long now) {
-        return home.takeNews(
+    /** Collects the events for the answer to an exchange of the home. */
+    RosterEvents takeEvents(long now) {
+        return home.takeEvents(
                 outcomes.takeUnreported(),
                 followUps.report(now)
                         || !mailboxes.unchecked().isEmpty()

@@ -4,7 +4,7 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request;
 import dev.dispatch.engine.model.value.LoadCause;
-import dev.dispatch.engine.model.value.RosterNews;
+import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
@@ -128,7 +128,7 @@ final class RunningAttempts {
             default -> lifecycle.fail(slot, entry, result, now, mustSave);
         }
         if (result.outcome() == TurnResult.Outcome.GAVE_UP || result.outcome() == TurnResult.Outcome.SKIPPED) {
-            home.reportGaveUp(new RosterNews.GaveUp(
+            home.reportGaveUp(new RosterEvents.GaveUp(
                     result.name(),
                     entry.failedAttempts() + 1,
                     result.failure(),
@@ -168,7 +168,7 @@ final class RunningAttempts {
         } else if (entry.isSuspect()) {
             int crashes = entry.crashes() + 1;
             home.reportGaveUp(
-                    new RosterNews.GaveUp(workers.name[slot], crashes, CrashSuspicion.reasonOfPause(crashes), true));
+                    new RosterEvents.GaveUp(workers.name[slot], crashes, CrashSuspicion.reasonOfPause(crashes), true));
         }
     }
 

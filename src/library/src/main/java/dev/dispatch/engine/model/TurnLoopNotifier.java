@@ -3,7 +3,7 @@ package dev.dispatch.engine.model;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.value.Exchange.Watcher;
-import dev.dispatch.engine.model.value.RosterNews;
+import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
 import dev.dispatch.grid.roster.Roster;
@@ -35,11 +35,12 @@ final class TurnLoopNotifier {
     private boolean hasAskedForExchange;
 
     /**
-     * The watcher of the home's running exchange; null between exchanges. The answer to that exchange carries the news.
+     * The watcher of the home's running exchange; null between exchanges. The answer to that exchange carries the
+     * events.
      */
     private @Nullable Watcher answered;
 
-    private final List<RosterNews.GaveUp> gaveUp = new ArrayList<>();
+    private final List<RosterEvents.GaveUp> gaveUp = new ArrayList<>();
     private final List<Reply> replies = new ArrayList<>();
 
     boolean hasWatcher() {
@@ -121,8 +122,10 @@ final class TurnLoopNotifier {
         }
     }
 
-    /** Keeps the news for the next exchange of a home, because a roster has no watcher right after a load or a move. */
-    void reportGaveUp(RosterNews.GaveUp worker) {
+    /**
+     * Keeps the events for the next exchange of a home, because a roster has no watcher right after a load or a move.
+     */
+    void reportGaveUp(RosterEvents.GaveUp worker) {
         gaveUp.add(worker);
         askForExchange();
     }
@@ -142,14 +145,14 @@ final class TurnLoopNotifier {
         askForExchange(); // without a store, its answer reports the follow-ups
     }
 
-    RosterNews takeNews(List<Envelope> deadLetters, boolean hasFollowUps) {
+    RosterEvents takeEvents(List<Envelope> deadLetters, boolean hasFollowUps) {
         if (!hasFollowUps && deadLetters.isEmpty() && gaveUp.isEmpty() && replies.isEmpty()) {
-            return RosterNews.NONE;
+            return RosterEvents.NONE;
         }
-        RosterNews news = new RosterNews(deadLetters, List.copyOf(gaveUp), List.copyOf(replies), hasFollowUps);
+        RosterEvents events = new RosterEvents(deadLetters, List.copyOf(gaveUp), List.copyOf(replies), hasFollowUps);
 
         gaveUp.clear();
         replies.clear();
-        return news;
+        return events;
     }
 }

@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@link WorkerLifecycle} is the state machine of a worker. Read it first.
- *   <li>{@link CallHandler}, {@link RosterMail}, {@link ExchangeHandler} and {@link OutboxHandler} turn commands into
- *       its events.
+ *   <li>{@link CommandHandler}, {@link RosterMail}, {@link ExchangeHandler} and {@link OutboxHandler} turn commands
+ *       into its events.
  *   <li>{@link EntryColumns} holds the workers, and {@link ChangeTracker} records what the store needs.
  * </ul>
  *
@@ -66,7 +66,7 @@ public final class WorkerRoster extends Roster {
     private final DueTurns dueTurns;
     private final OutboxHandler outbox;
     private final ExchangeHandler exchanges;
-    private final CallHandler calls;
+    private final CommandHandler calls;
     private final RosterClock clock;
     private Consumer<WorkerSnapshot> endListener = ended -> {};
 
@@ -92,7 +92,7 @@ public final class WorkerRoster extends Roster {
         outbox = new OutboxHandler(workers, lifecycle, changes, home);
         clock = new RosterClock(processedCommands(), workers, lifecycle, mail);
         exchanges = new ExchangeHandler(this, clock, attempts, dueTurns, outbox, mail, versions, home);
-        calls = new CallHandler(this, workers, lifecycle, changes, dueTurns, mail.succession(), statistics, home);
+        calls = new CommandHandler(this, workers, lifecycle, changes, dueTurns, mail.succession(), statistics, home);
     }
 
     /**
@@ -125,7 +125,7 @@ public final class WorkerRoster extends Roster {
     @Override
     protected void onCommand(long now) {}
 
-    public CallHandler calls() {
+    public CommandHandler calls() {
         return calls;
     }
 

@@ -334,7 +334,8 @@ final class RosterLink {
     }
 
     /**
-     * Notes that the roster has a message or news. Without capacity for the message, the next round fetches the news.
+     * Notes that the roster has a message or events. Without capacity for the message, the next round fetches the
+     * events.
      */
     void onExchangeNeeded(long tokenOfExchange, long now) {
         onAnnouncement(tokenOfExchange, now, now, now);

@@ -67,7 +67,7 @@ public final class TurnLoop<S> {
     private final ReplicatingClient client;
     private final @Nullable Committer committer;
     private final TurnFactory<S> factory;
-    private final NewsHandler news;
+    private final RosterEventHandler rosterEvents;
     private final InstantSource clock;
     private final KindMetrics metrics;
     private final ErrorHandler errors;
@@ -118,12 +118,12 @@ public final class TurnLoop<S> {
             KindMetrics metrics,
             ErrorHandler errors,
             @Nullable StoredKeys keys,
-            NewsListener listener) {
+            RosterEventListener listener) {
         this.kind = kind;
         this.client = client;
         this.committer = committer;
         this.factory = new TurnFactory<>(kind, client, keys, clock);
-        this.news = new NewsHandler(kind, client, committer, listener, errors);
+        this.rosterEvents = new RosterEventHandler(kind, client, committer, listener, errors);
         this.clock = clock;
         this.metrics = metrics;
         this.errors = errors;
@@ -288,7 +288,8 @@ public final class TurnLoop<S> {
 
     private void onAnswer(RosterLink link, Exchange exchange, Exchange.Answer answer, @Nullable Throwable failure) {
         if (failure == null) {
-            news.handle(link.key, answer.news()); // also of an answer that is dropped, since no other repeats them
+            rosterEvents.handle(
+                    link.key, answer.events()); // also of an answer that is dropped, since no other repeats them
         }
         if (!link.awaitsAnswer(exchange)) {
             return; // a newer exchange has replaced it

@@ -55,7 +55,7 @@ public final class TurnLoopLifecycle<S> {
             InstantSource clusterClock,
             TaskFailures failures,
             @Nullable StoredKeys keys,
-            NewsListener news) {}
+            RosterEventListener events) {}
 
     private final WorkerKind<S> kind;
     private final ReplicatingClient client;
@@ -103,7 +103,7 @@ public final class TurnLoopLifecycle<S> {
                 metrics,
                 errors,
                 context.keys(),
-                context.news());
+                context.events());
     }
 
     /** Begins to maintain the rosters that this instance owns, but takes no turns yet. */

@@ -7,8 +7,8 @@ import com.hazelcast.instance.BuildInfoProvider;
 import com.hazelcast.internal.serialization.impl.compact.FieldDescriptor;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.version.MemberVersion;
-import dev.dispatch.engine.cluster.protocol.Call;
-import dev.dispatch.engine.model.CallHandler;
+import dev.dispatch.engine.cluster.protocol.DurableCommand;
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.MessageIntake;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
@@ -61,7 +61,7 @@ public final class WireFormat {
             SampleBatch.STATUS, "frame-status",
             TurnResult.Outcome.class, "turn-outcome",
             MessageIntake.SendResult.class, "send-result",
-            CallHandler.UpdateResult.class, "update-result",
+            CommandHandler.UpdateResult.class, "update-result",
             SaveLog.Comparison.class, "comparison",
             ApplyOutbox.Result.class, "outbox-result",
             Envelope.Status.class, "envelope-status"); // in the hash of a mark
@@ -69,7 +69,7 @@ public final class WireFormat {
     /** The classes that travel with the components of other records. */
     private static final Map<Class<?>, List<Class<?>>> SENT_AS = Map.of(
             WorkerRoster.class, List.of(RosterSnapshot.class, WorkerRosterSnapshot.class),
-            Call.class, List.of(Call.Request.class));
+            DurableCommand.class, List.of(DurableCommand.Request.class));
 
     private final Config withoutStore = config(engine -> {});
     private final Config withStore = configWithStore();

@@ -13,7 +13,7 @@ import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.CallHandler;
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
@@ -149,7 +149,7 @@ class DurableClientTests {
                 ? call("stored", update(read))
                 : client("memory").change(Map.of(FakeCluster.ROSTER.key(), update(read)));
 
-        assertThat(answer).isEqualTo(CallHandler.UpdateResult.OUTDATED.ordinal());
+        assertThat(answer).isEqualTo(CommandHandler.UpdateResult.OUTDATED.ordinal());
         @SuppressWarnings("unchecked") // all operations are on rosters
         var sent = (EntryProcessor<Integer, Roster, ?>) cluster.received.get(cluster.received.size() - 1);
         Objects.requireNonNull(sent.getBackupProcessor()).process(Map.entry(0, backup));

@@ -212,7 +212,7 @@ class MailboxTests {
         saved.forEach(roster.mail()::restore);
         roster.finishLoad(LoadCause.CRASH, now);
         assertThat(deadLetters()).isEmpty();
-        assertThat(roster.mail().takeNews(now).hasFollowUps()).isTrue();
+        assertThat(roster.mail().takeEvents(now).hasFollowUps()).isTrue();
 
         roster.mail().repeats().settle(saved.get(0).id(), isRepeat ? KeyCheck.STORED : KeyCheck.NONE, now);
 
@@ -505,7 +505,7 @@ class MailboxTests {
     void runDuringAMessageMakesTheTurnDue() {
         send("a");
         WorkerEntry running = begin();
-        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching(""), CallHandler.Control.RUN, now);
+        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching(""), CommandHandler.Control.RUN, now);
         end(running, Outcome.COMPLETED);
 
         assertThat(begin().isReceiving()).isFalse();
@@ -609,8 +609,8 @@ class MailboxTests {
         roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), now);
         roster = copy();
 
-        assertThat(roster.mail().takeNews(now).deadLetters()).hasSize(1);
-        assertThat(roster.mail().takeNews(now).deadLetters()).isEmpty();
+        assertThat(roster.mail().takeEvents(now).deadLetters()).hasSize(1);
+        assertThat(roster.mail().takeEvents(now).deadLetters()).isEmpty();
     }
 
     @Test

@@ -2,8 +2,8 @@ package dev.dispatch.engine.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.CallHandler.Control;
-import dev.dispatch.engine.model.CallHandler.UpdateResult;
+import dev.dispatch.engine.model.CommandHandler.Control;
+import dev.dispatch.engine.model.CommandHandler.UpdateResult;
 import dev.dispatch.engine.model.history.Activity;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.history.RosterOverview;
@@ -13,7 +13,7 @@ import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.engine.model.value.RosterNews;
+import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -226,7 +226,8 @@ class WorkerRosterTests {
         List<Activity.Minute> before =
                 RosterOverview.minutes(List.of(roster.overview(now)), now).subList(0, 59);
 
-        roster.calls().control(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), CallHandler.Control.RUN, now);
+        roster.calls()
+                .control(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), CommandHandler.Control.RUN, now);
         roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), now);
         roster.calls()
                 .update(UUID.randomUUID(), "Cid", 1_000, entry("Cid").revision(), state("x"), false, due(now), now);
@@ -265,7 +266,8 @@ class WorkerRosterTests {
         enlistDueAt("Bob", 6_000);
         enlistDueAt("Cyd", 4_000);
         enlistDueAt("Dan", 4_000);
-        roster.calls().control(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), CallHandler.Control.RUN, now);
+        roster.calls()
+                .control(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), CommandHandler.Control.RUN, now);
 
         assertThat(heard).containsExactly(6_000L, 4_000L, now);
     }
@@ -860,10 +862,10 @@ class WorkerRosterTests {
         begin(GOTHAM);
         processes = Set.of(METROPOLIS);
 
-        assertThat(exchange(METROPOLIS, 10, List.of()).news().gaveUp())
-                .map(RosterNews.GaveUp::name)
+        assertThat(exchange(METROPOLIS, 10, List.of()).events().gaveUp())
+                .map(RosterEvents.GaveUp::name)
                 .containsExactly("Ada");
-        assertThat(exchange(METROPOLIS, 10, List.of()).news().gaveUp()).isEmpty();
+        assertThat(exchange(METROPOLIS, 10, List.of()).events().gaveUp()).isEmpty();
         assertThat(roster.count().gaveUp()).isOne();
 
         steer(Control.RESUME);
@@ -879,7 +881,7 @@ class WorkerRosterTests {
 
         exchange(GOTHAM, 0, List.of(last));
 
-        assertThat(exchange(METROPOLIS, 10, List.of()).news().gaveUp()).hasSize(1);
+        assertThat(exchange(METROPOLIS, 10, List.of()).events().gaveUp()).hasSize(1);
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.model.CallHandler;
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.Schedule;
@@ -116,14 +116,14 @@ class BacklogTests {
     void callOfAPausedWorkerWaitsForTheResume() {
         loop.call("Bob", "a");
         loop.pass(1);
-        control(CallHandler.Control.PAUSE);
+        control(CommandHandler.Control.PAUSE);
         assertThat(run(5)).containsOnly(ELSEWHERE);
 
-        control(CallHandler.Control.RESUME);
+        control(CommandHandler.Control.RESUME);
         assertThat(run(7)).endsWith("message for Bob");
     }
 
-    private void control(CallHandler.Control action) {
+    private void control(CommandHandler.Control action) {
         loop.roster.calls().control(UUID.randomUUID(), WorkerSelection.matching("Bob"), action, loop.now);
     }
 

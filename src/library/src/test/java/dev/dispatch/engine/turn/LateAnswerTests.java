@@ -2,7 +2,7 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.CallHandler;
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.Schedule;
@@ -65,7 +65,7 @@ class LateAnswerTests {
     void turnOfALateAnswerDoesNotBeginAfterAPause() {
         loop.roster
                 .calls()
-                .control(UUID.randomUUID(), WorkerSelection.matching("Ada"), CallHandler.Control.PAUSE, loop.now);
+                .control(UUID.randomUUID(), WorkerSelection.matching("Ada"), CommandHandler.Control.PAUSE, loop.now);
         loop.settle();
 
         deliver(0, 1, 2);

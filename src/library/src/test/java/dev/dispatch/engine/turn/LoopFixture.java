@@ -17,7 +17,7 @@ import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.NewWorkers;
-import dev.dispatch.engine.model.value.RosterNews;
+import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.MessageCodec;
@@ -82,7 +82,7 @@ final class LoopFixture {
 
     final ReplicatingClient client = mock(ReplicatingClient.class, RETURNS_DEEP_STUBS);
     final Map<String, String> settings = new HashMap<>();
-    final List<RosterNews> news = new ArrayList<>();
+    final List<RosterEvents> events = new ArrayList<>();
     long now = VirtualTime.START;
     int exchanges;
     boolean losesExchanges;
@@ -176,7 +176,7 @@ final class LoopFixture {
                     throw new AssertionError(error);
                 },
                 keys,
-                (kind, key, latest) -> news.add(latest));
+                (kind, key, latest) -> events.add(latest));
         loop = started;
         started.simulate(() -> isWoken.set(true));
         started.takeTurns();
@@ -251,10 +251,10 @@ final class LoopFixture {
     }
 
     List<Envelope> deadLetters() {
-        return news.stream().flatMap(each -> each.deadLetters().stream()).toList();
+        return events.stream().flatMap(each -> each.deadLetters().stream()).toList();
     }
 
     List<Reply> replies() {
-        return news.stream().flatMap(each -> each.replies().stream()).toList();
+        return events.stream().flatMap(each -> each.replies().stream()).toList();
     }
 }

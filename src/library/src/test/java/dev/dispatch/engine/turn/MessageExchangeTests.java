@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When the turn loop exchanges for messages, and what it does with the news. */
+/** When the turn loop exchanges for messages, and what it does with the events. */
 class MessageExchangeTests {
     private final LoopFixture loop = new LoopFixture();
 
@@ -49,7 +49,7 @@ class MessageExchangeTests {
     }
 
     @Test
-    void newsArriveWithoutCapacity() {
+    void eventsArriveWithoutCapacity() {
         loop.settings.put("limit", "1");
         loop.threads = task -> {};
         loop.send(loop.kind().newMessage("Bob", new LoopFixture.Note("b", null), loop.now, null));
@@ -102,7 +102,7 @@ class MessageExchangeTests {
     }
 
     @Test
-    void droppedAnswerStillBringsItsNews() {
+    void droppedAnswerStillBringsItsEvents() {
         loop.onMessage = turn -> {
             loop.afterExchange = () -> loop.permit = Permit.PENDING;
             throw new MessageRejectedException("Closed");

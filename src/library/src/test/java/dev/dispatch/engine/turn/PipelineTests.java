@@ -3,7 +3,7 @@ package dev.dispatch.engine.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.model.CallHandler;
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
@@ -92,7 +92,7 @@ class PipelineTests {
                 .isTrue();
     }
 
-    private void control(CallHandler.Control action) {
+    private void control(CommandHandler.Control action) {
         loop.roster.calls().control(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), action, loop.now);
     }
 
@@ -280,7 +280,7 @@ class PipelineTests {
                                 false,
                                 entry.deadline(0),
                                 loop.now))
-                .isEqualTo(CallHandler.UpdateResult.BUSY);
+                .isEqualTo(CommandHandler.UpdateResult.BUSY);
 
         assertThat(drain()).isEqualTo("a");
         loop.pass(1_100);
@@ -301,7 +301,7 @@ class PipelineTests {
     void noMessageBeginsAfterAPauseHasReturned(boolean hasLoopNoticed) {
         send("abcd");
         during('b', turn -> {
-            control(CallHandler.Control.PAUSE);
+            control(CommandHandler.Control.PAUSE);
             if (hasLoopNoticed) {
                 loop.settle();
             }
@@ -309,7 +309,7 @@ class PipelineTests {
 
         assertThat(startAndDrain()).isEqualTo("ab");
         assertThat(loop.state()).isEqualTo("ab");
-        control(CallHandler.Control.RESUME);
+        control(CommandHandler.Control.RESUME);
         assertThat(drain()).isEqualTo("ab cd");
     }
 

@@ -3,7 +3,7 @@ package dev.dispatch.engine.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
-import dev.dispatch.engine.model.CallHandler;
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
@@ -117,7 +117,7 @@ class PromptTurnsTests {
             loop.pass(310);
             loop.roster
                     .calls()
-                    .control(UUID.randomUUID(), WorkerSelection.matching("Ada"), CallHandler.Control.RUN, loop.now);
+                    .control(UUID.randomUUID(), WorkerSelection.matching("Ada"), CommandHandler.Control.RUN, loop.now);
             loop.settle();
             assertThat(jobs).hasSize(turns);
         }

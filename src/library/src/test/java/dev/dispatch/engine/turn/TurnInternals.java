@@ -30,7 +30,7 @@ public final class TurnInternals {
             Executor threads,
             ErrorHandler errors,
             @Nullable StoredKeys keys,
-            NewsListener listener) {
+            RosterEventListener listener) {
         KindMetrics metrics = new KindMetrics(Meters.NONE, kind, () -> RosterCount.NONE);
         return new TurnLoop<>(
                 kind, client, committer, clock, threads, List.of(), null, metrics, errors, keys, listener);

@@ -22,7 +22,7 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.ReplicatingClient;
-import dev.dispatch.engine.model.CallHandler;
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
@@ -125,7 +125,7 @@ class TurnLoopTests {
                 metrics,
                 mock(),
                 null,
-                NewsListener.NONE);
+                RosterEventListener.NONE);
         loop.takeTurns();
         return loop;
     }
@@ -466,7 +466,7 @@ class TurnLoopTests {
                 .when(rosters)
                 .exchange(eq(7), any(), any());
 
-        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching("Site 0"), CallHandler.Control.PAUSE, 1);
+        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching("Site 0"), CommandHandler.Control.PAUSE, 1);
         roster.terminate(UUID.randomUUID(), WorkerSelection.matching("Site 1"), 1);
         if (!stays) {
             when(rosters.own()).thenReturn(fateOfRoster.equals("moves away") ? Set.of() : Set.of(7));

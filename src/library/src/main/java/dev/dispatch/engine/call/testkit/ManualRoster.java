@@ -16,8 +16,8 @@ import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.state.TypeCheck;
 import dev.dispatch.engine.turn.InlineTurn;
-import dev.dispatch.engine.turn.NewsListener;
 import dev.dispatch.engine.turn.RetryBackoff;
+import dev.dispatch.engine.turn.RosterEventListener;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.LocatedWorker;
@@ -51,7 +51,7 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
     private static final UUID PROCESS = RetryBackoff.UNIT_TEST;
 
     private final ManualClock clock;
-    private final NewsListener listener;
+    private final RosterEventListener listener;
     private final Set<Long> withdrawn = new HashSet<>();
     private final Map<String, WorkerSnapshot> ends = new HashMap<>();
     private WorkerKind<S> kind;
@@ -79,7 +79,7 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
         public void replaced() {}
     };
 
-    ManualRoster(WorkerKind<S> kind, ManualClock clock, NewsListener listener) {
+    ManualRoster(WorkerKind<S> kind, ManualClock clock, RosterEventListener listener) {
         this.kind = kind;
         this.clock = clock;
         this.listener = listener;
@@ -97,7 +97,7 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
         WorkerKind<S> kind =
                 new WorkerKind<S>(name, () -> worker, new StateCodec<>(mapper, type), defaults).withMessages(messages);
         new TypeCheck().warnAbout(mapper, type, messages);
-        return new ManualRoster<>(kind, clock, (any, key, news) -> {});
+        return new ManualRoster<>(kind, clock, (any, key, events) -> {});
     }
 
     public WorkerKind<S> kind() {
@@ -146,8 +146,8 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
         Exchange.Answer ended =
                 exchange(0, turns.stream().map(InlineTurn::result).toList());
         // Only now, because a listener may call a worker that was running
-        listener.on(kind.name(), KEY, begun.news());
-        listener.on(kind.name(), KEY, ended.news());
+        listener.on(kind.name(), KEY, begun.events());
+        listener.on(kind.name(), KEY, ended.events());
         turns.forEach(ManualRoster::rethrowFailedAssertion);
     }
 
@@ -218,7 +218,7 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
     @Override
     public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
         if (!roster.isServedBy(PROCESS)) {
-            exchange(0, List.of()); // a roster collects news only for a watcher
+            exchange(0, List.of()); // a roster collects events only for a watcher
         }
         return commands.values().stream()
                 .mapToInt(command -> command.run(roster))

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.model.CallHandler;
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.FollowUpQueue;
 import dev.dispatch.engine.model.FollowUpReceipts;
 import dev.dispatch.engine.model.RosterMail;
@@ -146,7 +146,7 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
                     enlist(roster, followUp);
                 }
                 case ENLIST -> enlist(roster, followUp);
-                case RUN -> roster.calls().control(followUp.id(), target, CallHandler.Control.RUN, now);
+                case RUN -> roster.calls().control(followUp.id(), target, CommandHandler.Control.RUN, now);
                 case TERMINATE -> roster.terminate(followUp.id(), target, now);
             }
             return true;
@@ -165,7 +165,7 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
         @Override
         public RosterCommand<Integer> forBackups(Integer done) {
             return done == 0 && replacement != null
-                    ? replacement.forBackups(CallHandler.UpdateResult.OUTDATED.ordinal())
+                    ? replacement.forBackups(CommandHandler.UpdateResult.OUTDATED.ordinal())
                     : new Apply(List.copyOf(followUps.subList(0, done)), replacement, Integer.MAX_VALUE, now);
         }
     }

@@ -3,7 +3,7 @@ package dev.dispatch.engine.cluster.protocol;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.model.CallHandler;
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.value.Exchange;
@@ -35,7 +35,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         return run((WorkerRoster) roster);
     }
 
-    /** See {@link CallHandler#runAwaited}. */
+    /** See {@link CommandHandler#runAwaited}. */
     record Awaited(RosterCommand<Integer> command) implements WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
@@ -91,7 +91,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
     }
 
-    /** Replaces the state of a worker; see {@link CallHandler#update}. */
+    /** Replaces the state of a worker; see {@link CommandHandler#update}. */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
     record UpdateWorker(
             UUID command,
@@ -108,7 +108,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
             return new UpdateWorker(command, name, enlistedAt, revision, state, isEqual, next, ownerTime);
         }
 
-        /** Answers the ordinal of the {@link CallHandler.UpdateResult}. */
+        /** Answers the ordinal of the {@link CommandHandler.UpdateResult}. */
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.calls()
@@ -123,7 +123,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
 
         @Override
         public boolean isConflict(Integer answer) {
-            return answer != CallHandler.UpdateResult.MADE.ordinal();
+            return answer != CommandHandler.UpdateResult.MADE.ordinal();
         }
 
         @Override
@@ -147,7 +147,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
     }
 
-    /** See {@link CallHandler#reschedule}. */
+    /** See {@link CommandHandler#reschedule}. */
     record RescheduleWorkers(List<NewDeadline> deadlines) implements WorkerCommand<Integer> {
 
         @Override
@@ -187,7 +187,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     }
 
     /** Runs, pauses or resumes the selected workers of a roster, and answers how many there were. */
-    record ControlWorkers(UUID command, WorkerSelection selection, CallHandler.Control steering, long now)
+    record ControlWorkers(UUID command, WorkerSelection selection, CommandHandler.Control steering, long now)
             implements WorkerCommand<Integer> {
         @Override
         public ControlWorkers at(long ownerTime) {

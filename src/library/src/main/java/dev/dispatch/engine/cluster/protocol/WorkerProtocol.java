@@ -51,7 +51,7 @@ public final class WorkerProtocol {
     public static List<CompactType<?>> types() {
         var exchange = recordType("dispatch.exchange-turns", WorkerCommand.ExchangeTurns.class);
         var update = recordType("dispatch.update-worker", WorkerCommand.UpdateWorker.class);
-        var call = recordType("dispatch.call", Call.Request.class);
+        var call = recordType("dispatch.call", DurableCommand.Request.class);
         return ProtocolTypes.with(
                 ProtocolTypes.roster(
                         new WorkerRoster(), WorkerRosterSnapshot.class, WorkerRoster::extras, WorkerRoster::of),
@@ -64,8 +64,8 @@ public final class WorkerProtocol {
                         (out, operation) -> out.writeCompact("command", operation.command())),
                 new CompactType<>(
                         call.typeName(),
-                        new Call(call.specimen()),
-                        in -> new Call(call.read(in)),
+                        new DurableCommand(call.specimen()),
+                        in -> new DurableCommand(call.read(in)),
                         (out, each) -> call.write(out, each.request())),
                 recordType("dispatch.acknowledgments", Acknowledgments.Message.class),
                 recordType("dispatch.message", Message.class),
@@ -106,7 +106,7 @@ public final class WorkerProtocol {
                 recordType("dispatch.awaited", WorkerCommand.Awaited.class),
                 recordType("dispatch.if-compared", WorkerCommand.IfCompared.class),
                 recordType("dispatch.refuse-update", WorkerCommand.RefuseUpdate.class),
-                recordType("dispatch.call-reply", Call.Reply.class),
+                recordType("dispatch.call-reply", DurableCommand.Reply.class),
                 recordType("dispatch.find-stored-mark", WorkerCommand.FindStoredMark.class),
                 recordType("dispatch.mark", Mark.class),
                 recordType("dispatch.checkpoint", RosterCheckpoint.class),
@@ -148,8 +148,8 @@ public final class WorkerProtocol {
                 update,
                 new CompactType<>(
                         "dispatch.memory-call",
-                        new MemoryCall(update.specimen()),
-                        in -> new MemoryCall(Objects.requireNonNull(in.readCompact("command"))),
+                        new MemoryCommand(update.specimen()),
+                        in -> new MemoryCommand(Objects.requireNonNull(in.readCompact("command"))),
                         (out, each) -> out.writeCompact("command", each.command())),
                 recordType("dispatch.reschedule-workers", WorkerCommand.RescheduleWorkers.class),
                 recordType("dispatch.count-workers", WorkerCommand.CountWorkers.class),

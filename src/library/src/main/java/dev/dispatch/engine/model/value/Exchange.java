@@ -170,7 +170,7 @@ public record Exchange(
             boolean awaitsSave,
             long recordedAt,
             boolean isAtHome,
-            RosterNews news,
+            RosterEvents events,
             Map<String, List<Envelope>> pipelines) {
         /** An answer to a process that is not the home. */
         public Answer(long[] revoked) {
@@ -188,7 +188,7 @@ public record Exchange(
                     false,
                     0,
                     isAtHome,
-                    RosterNews.NONE,
+                    RosterEvents.NONE,
                     Map.of());
         }
 
@@ -197,8 +197,8 @@ public record Exchange(
             return new Answer(revoked, nextTurnAt, waitingSince, true);
         }
 
-        /** This answer with news, and with the time at which the roster needs an exchange even if no turn is due. */
-        public Answer with(RosterNews latest, long exchangeAt) {
+        /** This answer with events, and with the time at which the roster needs an exchange even if no turn is due. */
+        public Answer with(RosterEvents latest, long exchangeAt) {
             return new Answer(
                     due,
                     revoked,
@@ -219,7 +219,9 @@ public record Exchange(
         /** A call, or the save of one, has made a turn due at this time. */
         void dueAt(long time);
 
-        /** A message can be handled, or there are {@link RosterNews}. The next exchange should not wait for a batch. */
+        /**
+         * A message can be handled, or there are {@link RosterEvents}. The next exchange should not wait for a batch.
+         */
         default void needsExchange() {}
 
         /**

@@ -3,7 +3,7 @@ package dev.dispatch.engine.store.outbox;
 import static dev.dispatch.grid.roster.ProcessedCommands.NO_ID;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.CallHandler;
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.OutboxHandler;
 import dev.dispatch.engine.model.RosterMail;
 import dev.dispatch.engine.model.Succession;
@@ -121,7 +121,7 @@ public record ApplyOutbox(
             }
             case ENLIST -> enlist(roster, row);
             case RUN ->
-                roster.calls().control(NO_ID, WorkerSelection.named(List.of(name)), CallHandler.Control.RUN, now);
+                roster.calls().control(NO_ID, WorkerSelection.named(List.of(name)), CommandHandler.Control.RUN, now);
             case TERMINATE -> roster.terminate(NO_ID, WorkerSelection.named(List.of(name)), now);
         }
         return true;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.cluster;
 
 import com.hazelcast.cluster.Member;
-import dev.dispatch.engine.cluster.protocol.Call;
+import dev.dispatch.engine.cluster.protocol.DurableCommand;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.RetryingClient;
@@ -22,12 +22,13 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Delivers one command to one stored roster. It sends the command again and again until it is acknowledged. Each such
- * {@link Call} is a <em>copy</em>, and the roster deduplicates the copies. Only the caller's thread uses a delivery.
+ * {@link DurableCommand} is a <em>copy</em>, and the roster deduplicates the copies. Only the caller's thread uses a
+ * delivery.
  *
  * <p>A roster forgets the ids of commands at a load, and after some time. A delayed copy could then run a command
  * twice. So a command expires at a deadline, and at the roster's next load.
  */
-final class CallDelivery {
+final class CommandDelivery {
 
     /** How soon a waiting caller notices that the gate or the owner has changed. */
     private static final long RECHECK_MILLIS = 50;
@@ -46,7 +47,7 @@ final class CallDelivery {
      *
      * @param failure why the store or the other instances have not confirmed the reply; else empty
      */
-    private record Outcome(Call.Reply reply, String failure) {}
+    private record Outcome(DurableCommand.Reply reply, String failure) {}
 
     private record Copy(
             long ticket, long since, long sentAt, Optional<Member> owner, CompletableFuture<Outcome> outcome) {}
@@ -79,7 +80,7 @@ final class CallDelivery {
 
     private volatile boolean awaitsSave;
 
-    CallDelivery(DurableClient client, int key, RosterCommand<Integer> command) {
+    CommandDelivery(DurableClient client, int key, RosterCommand<Integer> command) {
         this.client = client;
         this.key = key;
         this.command = command;
@@ -105,7 +106,7 @@ final class CallDelivery {
         copiesThatMayHaveRun++;
         CompletableFuture<Acknowledgment> saved = new CompletableFuture<>();
         long ticket = client.acknowledgments.expect(saved);
-        Call call = new Call(new Call.Request(
+        DurableCommand call = new DurableCommand(new DurableCommand.Request(
                 client.kind,
                 command,
                 client.properties().store().acknowledge(),
@@ -120,13 +121,13 @@ final class CallDelivery {
     }
 
     /** Runs on a thread of Hazelcast. */
-    private CompletionStage<Outcome> confirm(Call.Reply reply, CompletableFuture<Acknowledgment> saved) {
-        if (reply.status() == Call.Status.SAVING) {
+    private CompletionStage<Outcome> confirm(DurableCommand.Reply reply, CompletableFuture<Acknowledgment> saved) {
+        if (reply.status() == DurableCommand.Status.SAVING) {
             waitReason = "The store has not confirmed the change in time";
             awaitsSave = true;
             return saved.thenApply(acknowledgment -> new Outcome(reply, acknowledgment.rejection()));
         }
-        if (reply.status() == Call.Status.NOT_DURABLE) {
+        if (reply.status() == DurableCommand.Status.NOT_DURABLE) {
             // An instance that is cut off from this one may still have the store, and go on without this change
             return client.gate()
                     .pingListed()
@@ -171,7 +172,7 @@ final class CallDelivery {
     }
 
     private boolean accept(Copy copy, Outcome outcome) throws Failure {
-        Call.Reply reply = outcome.reply();
+        DurableCommand.Reply reply = outcome.reply();
         answer = reply.answer();
         return switch (reply.status()) {
             case NOT_READY -> {

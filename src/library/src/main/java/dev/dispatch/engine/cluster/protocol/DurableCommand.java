@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
  * One copy of a caller's command for a stored roster. The owner decides whether it runs, and the backups replay only
  * what has run.
  */
-public final class Call
-        implements EntryProcessor<Integer, Roster, Call.Reply>, HazelcastInstanceAware, Deferrable, BackupPolicy {
+public final class DurableCommand
+        implements EntryProcessor<Integer, Roster, DurableCommand.Reply>,
+                HazelcastInstanceAware,
+                Deferrable,
+                BackupPolicy {
 
     private static final long serialVersionUID = 1;
 
@@ -81,7 +84,7 @@ public final class Call
     private transient volatile boolean awaitsSave;
     private transient volatile boolean isDeferred;
 
-    public Call(Request request) {
+    public DurableCommand(Request request) {
         this.request = request;
     }
 

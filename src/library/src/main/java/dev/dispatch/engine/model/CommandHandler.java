@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Executes the calls of an application on a roster. It deduplicates repeated commands, and decides whether a call or a
  * turn comes first.
  */
-public final class CallHandler {
+public final class CommandHandler {
     /**
      * The answer to an update. After a conflict, the next attempt waits for a second, so that the caller can retry
      * first.
@@ -55,7 +55,7 @@ public final class CallHandler {
     private final RosterStatistics statistics;
     private final TurnLoopNotifier home;
 
-    CallHandler(
+    CommandHandler(
             Roster roster,
             EntryColumns workers,
             WorkerLifecycle lifecycle,

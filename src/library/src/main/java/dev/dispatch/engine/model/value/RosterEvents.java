@@ -13,9 +13,9 @@ import java.util.List;
  * @param hasFollowUps whether a roster without a store has follow-ups. An answer says so for new ones, and then once a
  *     second. With a store, whether messages wait for the check of their idempotency keys
  */
-public record RosterNews(List<Envelope> deadLetters, List<GaveUp> gaveUp, List<Reply> replies, boolean hasFollowUps) {
+public record RosterEvents(List<Envelope> deadLetters, List<GaveUp> gaveUp, List<Reply> replies, boolean hasFollowUps) {
 
-    public static final RosterNews NONE = new RosterNews(List.of(), List.of(), List.of(), false);
+    public static final RosterEvents NONE = new RosterEvents(List.of(), List.of(), List.of(), false);
 
     /** {@code isPaused} is false for a job that only skips its run. */
     public record GaveUp(String name, int attempts, String failure, boolean isPaused) {}

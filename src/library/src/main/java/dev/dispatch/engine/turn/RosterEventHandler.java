@@ -3,7 +3,7 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.value.RosterNews;
+import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import java.util.List;
@@ -11,25 +11,25 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Acts on the {@link RosterNews} of a kind: logs what was given up, and tells the listener. Only the thread of the
+ * Acts on the {@link RosterEvents} of a kind: logs what was given up, and tells the listener. Only the thread of the
  * {@link TurnLoop} calls it.
  */
-final class NewsHandler {
+final class RosterEventHandler {
     private final WorkerKind<?> kind;
     private final ReplicatingClient client;
     private final @Nullable Committer committer;
-    private final NewsListener listener;
+    private final RosterEventListener listener;
     private final ErrorHandler errors;
 
     // These have their own rate limits, so that the failed attempts before them cannot hide them
     private final FailureLog deadLetters;
     private final FailureLog gaveUp;
 
-    NewsHandler(
+    RosterEventHandler(
             WorkerKind<?> kind,
             ReplicatingClient client,
             @Nullable Committer committer,
-            NewsListener listener,
+            RosterEventListener listener,
             ErrorHandler errors) {
         this.kind = kind;
         this.client = client;
@@ -43,8 +43,8 @@ final class NewsHandler {
                 new FailureLog(name, "A turn of", "More turns of " + name + " use up their attempts", System::nanoTime);
     }
 
-    void handle(int roster, RosterNews news) {
-        if (news.equals(RosterNews.NONE)) {
+    void handle(int roster, RosterEvents news) {
+        if (news.equals(RosterEvents.NONE)) {
             return;
         }
         news.deadLetters().forEach(this::logDeadLetter);
@@ -62,8 +62,8 @@ final class NewsHandler {
                 && client.properties().store().acknowledge() != Acknowledge.MEMORY;
     }
 
-    private static RosterNews withoutReplies(RosterNews news) {
-        return new RosterNews(news.deadLetters(), news.gaveUp(), List.of(), news.hasFollowUps());
+    private static RosterEvents withoutReplies(RosterEvents news) {
+        return new RosterEvents(news.deadLetters(), news.gaveUp(), List.of(), news.hasFollowUps());
     }
 
     private void logDeadLetter(Envelope letter) {
@@ -73,7 +73,7 @@ final class NewsHandler {
                         .formatted(letter.message().type(), letter.id(), letter.failure()));
     }
 
-    private void logGaveUp(RosterNews.GaveUp worker) {
+    private void logGaveUp(RosterEvents.GaveUp worker) {
         String next =
                 worker.isPaused() ? "the worker is paused until it is resumed" : "the job waits for its next time";
         gaveUp.log(

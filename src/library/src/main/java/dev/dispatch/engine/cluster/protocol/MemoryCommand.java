@@ -9,17 +9,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One copy of a caller's command for a roster without a store. As in a {@link Call}, the owner decides what the backups
- * run.
+ * One copy of a caller's command for a roster without a store. As in a {@link DurableCommand}, the owner decides what
+ * the backups run.
  */
-public final class MemoryCall implements EntryProcessor<Integer, Roster, @Nullable Integer>, HazelcastInstanceAware {
+public final class MemoryCommand implements EntryProcessor<Integer, Roster, @Nullable Integer>, HazelcastInstanceAware {
     private static final long serialVersionUID = 1;
 
     private final transient RosterCommand<Integer> command;
     private transient volatile @Nullable OwnerClocks clocks;
     private transient volatile @Nullable RosterCommand<Integer> backupCommand;
 
-    public MemoryCall(RosterCommand<Integer> command) {
+    public MemoryCommand(RosterCommand<Integer> command) {
         this.command = command;
     }
 
