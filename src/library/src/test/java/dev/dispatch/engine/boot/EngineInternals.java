@@ -57,6 +57,11 @@ public final class EngineInternals {
         member(application).getLifecycleService().terminate();
     }
 
+    /** Publishes an event as a part of the member would. */
+    public static void publishInMember(ApplicationContext application, Object event) {
+        context(application).publishEvent(event);
+    }
+
     public static boolean isCallerOnly(ApplicationContext application) {
         return contextOf(engine(application)).isCallerOnly();
     }
