@@ -128,7 +128,7 @@ logging:
     com.hazelcast.map.impl.operation.MapClearExpiredOperation: ${logging.hidden:error} # expiry meets a migration, and runs again later
     com.hazelcast.internal.partition.PartitionServiceProxy: ${logging.hidden:error} # a center leaves while BackupSafety asks it
     com.hazelcast.internal.cluster.impl.MembershipManager: ${logging.hidden:error} # a center that left is suspected to be dead
-    com.hazelcast.internal.cluster.ClusterService: ${logging.hidden:error} # the oldest center leaves, or a split heals; MergeListener logs one line
+    com.hazelcast.internal.cluster.ClusterService: ${logging.hidden:error} # the oldest center leaves, or a split heals; MembershipEvents logs one line
     com.hazelcast.internal.cluster.impl.operations.MergeClustersOp: ${logging.hidden:error} # a split heals
     com.hazelcast.internal.cluster.impl.MulticastService: ${logging.hidden:error} # each search without a network
     com.hazelcast.instance.impl.Node: ${logging.hidden:error} # other centers of this machine use the first ports
@@ -138,7 +138,7 @@ logging:
     com.hazelcast.spi.impl.operationservice.impl.operations.PartitionIteratingOperation: ${logging.hidden:off} # a removed center asks
     com.hazelcast.internal.cluster.impl.operations.LockClusterStateOp: ${logging.hidden:off} # two centers try to heal the same split
     com.hazelcast.spi.impl.proxyservice.impl.operations.PostJoinProxyOperation: ${logging.hidden:off} # a center is stopped while it joins
-    com.hazelcast.security: ${logging.hidden:off} # a cluster does not admit a center; HazelcastConfiguration logs one line
+    com.hazelcast.security: ${logging.hidden:off} # a cluster does not admit a center; MemberStarter logs one line
     org.springframework.web.servlet.PageNotFound: ${logging.hidden:off} # bad requests; the client gets the error
     org.springframework.web.socket.messaging.StompSubProtocolHandler: ${logging.hidden:off} # the same
     org.sqlite: ${logging.hidden:off} # its library cannot be loaded; Connections refuses the start in one line

@@ -68,20 +68,30 @@ class ArchitectureTest {
             "engine.call",
             "engine.call.testkit",
             "engine.console",
+            "engine.lifecycle",
+            "engine",
             "engine.boot");
 
     /** What packages further up may not depend on, with the only packages that may. */
     private static final Map<String, Set<String>> HIDDEN = Map.of(
             "engine.state",
-                    Set.of("engine.turn", "engine.turn.recurring", "engine.call", "engine.call.testkit", "engine.boot"),
+                    Set.of(
+                            "engine.turn",
+                            "engine.turn.recurring",
+                            "engine.call",
+                            "engine.call.testkit",
+                            "engine.lifecycle",
+                            "engine"),
             "engine.turn",
                     Set.of(
                             "engine.turn.recurring",
                             "engine.call",
                             "engine.call.testkit",
                             "engine.console",
+                            "engine.lifecycle",
+                            "engine",
                             "engine.boot"),
-            "engine.console", Set.of("engine.boot"),
+            "engine.console", Set.of("engine", "engine.boot"),
             "engine.boot", Set.of());
 
     @ArchTest

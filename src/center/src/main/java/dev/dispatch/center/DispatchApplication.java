@@ -13,8 +13,7 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationListener;
 
 /** Starts one dispatch center. */
-@SpringBootApplication(
-        scanBasePackages = {"dev.dispatch.center", "dev.dispatch.grid.cluster", "dev.dispatch.grid.member"})
+@SpringBootApplication
 public class DispatchApplication {
     private static final String PARALLELISM = "java.util.concurrent.ForkJoinPool.common.parallelism";
     // In the root of the jar, our settings would be those of each application that depends on it

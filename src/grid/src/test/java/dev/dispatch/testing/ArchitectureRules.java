@@ -85,7 +85,8 @@ public final class ArchitectureRules {
                     "dev.dispatch.engine.store.outbox",
                     "dev.dispatch.engine.store.membership",
                     "dev.dispatch.engine.turn",
-                    "dev.dispatch.engine.boot",
+                    "dev.dispatch.engine.lifecycle",
+                    "dev.dispatch.engine",
                     "dev.dispatch.center.patrol",
                     "dev.dispatch.center.feed",
                     "dev.dispatch.center.history")

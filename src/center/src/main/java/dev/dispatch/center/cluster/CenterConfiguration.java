@@ -55,11 +55,6 @@ class CenterConfiguration {
     }
 
     @Bean
-    NameClaims.Choices cities() {
-        return new NameClaims.Choices(City.ALL);
-    }
-
-    @Bean
     Meters meters(MeterRegistry registry) {
         return new MicrometerMeters(registry);
     }

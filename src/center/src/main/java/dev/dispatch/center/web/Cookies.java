@@ -1,6 +1,6 @@
 package dev.dispatch.center.web;
 
-import dev.dispatch.grid.cluster.PasswordKey;
+import dev.dispatch.grid.member.tls.PasswordKey;
 import dev.dispatch.grid.settings.DispatchProperties;
 import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;

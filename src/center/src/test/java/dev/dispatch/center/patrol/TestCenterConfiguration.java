@@ -18,8 +18,6 @@ import org.springframework.context.annotation.ComponentScan.Filter;
 @EnableConfigurationProperties({DispatchProperties.class, CenterProperties.class})
 @ComponentScan(
         basePackages = {
-            "dev.dispatch.grid.cluster",
-            "dev.dispatch.grid.member",
             "dev.dispatch.center.cluster",
             "dev.dispatch.center.registry",
             "dev.dispatch.center.store",

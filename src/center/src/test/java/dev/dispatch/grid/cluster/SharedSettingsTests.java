@@ -10,6 +10,7 @@ import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.testing.Slow;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.springframework.test.util.ReflectionTestUtils;
@@ -49,15 +50,16 @@ class SharedSettingsTests extends SharedClusterTest {
         TestCenter youngest = cluster.centers().get(2);
         List<StartRefusedException> refusals = youngest.events(StartRefusedException.class);
         LocalInstance self = youngest.centers().instances().self();
-        MergeListener merges = youngest.bean(MergeListener.class);
+        Object membership =
+                Objects.requireNonNull(ReflectionTestUtils.getField(youngest.bean(GridMember.class), "membership"));
 
         ReflectionTestUtils.setField(self, "name", cluster.centers().get(0).city());
-        merges.renewClaim();
+        ReflectionTestUtils.invokeMethod(membership, "renewClaim");
         ReflectionTestUtils.setField(
                 youngest.hazelcast().getCluster().getLocalMember(),
                 "attributes",
                 new ConcurrentHashMap<>(Map.of("DISPATCH_CLUSTER_BACKUPS", "3")));
-        merges.renewClaim();
+        ReflectionTestUtils.invokeMethod(membership, "renewClaim");
         youngest.crash();
 
         assertThat(refusals)

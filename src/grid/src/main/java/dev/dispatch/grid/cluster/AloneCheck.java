@@ -14,13 +14,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.stereotype.Component;
 
 /**
  * Warns while this instance is alone although its settings suggest others. Each machine would otherwise run a cluster
  * of its own, unnoticed.
  */
-@Component
 public class AloneCheck {
     private static final List<String> DEFAULT_MEMBERS = List.of("127.0.0.1");
     private static final Logger log = LoggerFactory.getLogger(AloneCheck.class);

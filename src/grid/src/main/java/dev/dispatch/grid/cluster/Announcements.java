@@ -15,9 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.stereotype.Component;
 
 /**
  * Publishes application events at all instances. Best effort: an instance that is joining can miss an event.
@@ -28,16 +26,13 @@ import org.springframework.stereotype.Component;
  * <p>A topic is unsuitable too, because it can lose its listeners after a split. State that must not be lost belongs in
  * a map with backups.
  */
-@Component
-public record Announcements(HazelcastInstance hazelcast, ApplicationEventPublisher events)
-        implements SmartInitializingSingleton {
+public record Announcements(HazelcastInstance hazelcast, ApplicationEventPublisher events) {
     static final String EXECUTOR = "announcements";
 
     private static final Logger log = LoggerFactory.getLogger(Announcements.class);
 
-    /** Accepts announcements of other instances from now on: the listeners are registered. */
-    @Override
-    public void afterSingletonsInstantiated() {
+    /** Accepts announcements of other instances from now on. */
+    void accept() {
         PeerMessage.receive(hazelcast, Object.class, event -> {
             try {
                 events.publishEvent(event);

@@ -18,10 +18,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.context.event.EventListener;
-import org.springframework.stereotype.Component;
 
 /**
  * Moves this instance between the two roles of a Hazelcast member. A data member holds rosters. A lite member holds
@@ -36,8 +33,7 @@ import org.springframework.stereotype.Component;
  *
  * <p>A caller-only instance is drained from its start, and is never promoted.
  */
-@Component
-public class Drain implements DisposableBean {
+public class Drain {
     private static final Duration STEP = Duration.ofMillis(200);
 
     /** How long a start waits for its promotion. */
@@ -50,6 +46,7 @@ public class Drain implements DisposableBean {
     private final HazelcastInstance hazelcast;
     private final Instances instances;
     private final NameClaims claims;
+    private final BooleanSupplier isIdle;
     private final ApplicationEventPublisher events;
     private final int backups;
     private final TaskThread thread;
@@ -57,7 +54,6 @@ public class Drain implements DisposableBean {
     private final TaskThread promotions;
     private @Nullable Future<?> steps;
     private boolean isTemporary;
-    private volatile BooleanSupplier isIdle = () -> true;
     private volatile boolean requested;
     private volatile boolean isDeferred;
     private volatile boolean isPromotionForbidden;
@@ -67,12 +63,14 @@ public class Drain implements DisposableBean {
             HazelcastInstance hazelcast,
             Instances instances,
             NameClaims claims,
+            BooleanSupplier isIdle,
             ApplicationEventPublisher events,
             DispatchProperties properties,
             TaskFailures failures) {
         this.hazelcast = hazelcast;
         this.instances = instances;
         this.claims = claims;
+        this.isIdle = isIdle;
         this.events = events;
         this.backups = properties.cluster().backups();
         this.thread = thread("drain-", failures);
@@ -81,11 +79,6 @@ public class Drain implements DisposableBean {
 
     static TaskThread thread(String name, TaskFailures failures) {
         return new TaskThread(name, true, failures.of("drain"));
-    }
-
-    /** Keeps this instance draining until {@code isIdle} says that no turn runs here. */
-    public void setIdleCheck(BooleanSupplier isIdle) {
-        this.isIdle = isIdle;
     }
 
     /**
@@ -183,7 +176,6 @@ public class Drain implements DisposableBean {
                 && dataMembers().size() > backups;
     }
 
-    @EventListener
     synchronized void on(InstanceEvent.DrainRequested request) {
         requested = request.drain();
         isTemporary = false;
@@ -318,8 +310,7 @@ public class Drain implements DisposableBean {
                 .toList();
     }
 
-    @Override
-    public void destroy() {
+    void abort() {
         promotions.abort();
         thread.abort();
     }

@@ -9,15 +9,12 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.springframework.beans.factory.DisposableBean;
-import org.springframework.stereotype.Component;
 
 /**
  * Gives the rosters of a stopping instance to the instances that stay. The shutdown of the member would migrate them
  * too, but only after the turns have ended. So the instance {@linkplain Drain drains} first.
  */
-@Component
-public class Handover implements DisposableBean {
+public class Handover {
 
     /** Instances that begin to stop within this time notice each other, so they do not take each other's rosters. */
     private static final Duration STEP = Duration.ofMillis(200);
@@ -162,8 +159,7 @@ public class Handover implements DisposableBean {
         }
     }
 
-    @Override
-    public void destroy() {
+    void abort() {
         thread.abort();
     }
 }

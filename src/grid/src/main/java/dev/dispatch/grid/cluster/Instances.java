@@ -19,14 +19,11 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.springframework.context.event.EventListener;
-import org.springframework.stereotype.Component;
 
 /**
  * The instances of the cluster, as this instance sees them. Each instance keeps the statuses of all others, so no
  * method waits for the network. Thread-safe.
  */
-@Component
 public class Instances {
     /** How long the status of an instance outlives it. */
     public static final Duration RETENTION = Duration.ofMinutes(1);
@@ -67,7 +64,6 @@ public class Instances {
     }
 
     /** Called for each status of an instance, also of this one. */
-    @EventListener
     void onStatus(Instance status) {
         history.rememberProcesses();
         Instance known = statuses.get(status.id());

@@ -15,7 +15,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.stereotype.Component;
 
 /**
  * Checks the own member every second. Ends this instance if that member has stopped, or has lost its address for good.
@@ -26,7 +25,6 @@ import org.springframework.stereotype.Component;
  * <p>While its address is gone, a center is not ready. It rejoins when that address is back. If the machine gets
  * another address, the center needs a restart.
  */
-@Component
 class LivenessCheck {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 

@@ -13,7 +13,7 @@ import org.springframework.beans.factory.BeanFactory;
 /** The only class of the engine that needs Micrometer. */
 public record MicrometerMeters(MeterRegistry registry) implements Meters {
     /** Those of an application; none if it has no registry. */
-    public static Meters of(BeanFactory application) {
+    static Meters of(BeanFactory application) {
         MeterRegistry registry =
                 application.getBeanProvider(MeterRegistry.class).getIfAvailable();
         return registry == null ? NONE : new MicrometerMeters(registry);

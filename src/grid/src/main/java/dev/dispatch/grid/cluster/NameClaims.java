@@ -12,6 +12,7 @@ import dev.dispatch.grid.member.MemberPromotion;
 import dev.dispatch.grid.member.MemberReset;
 import dev.dispatch.grid.member.ProcessShutdown;
 import dev.dispatch.grid.member.Retry;
+import dev.dispatch.grid.member.tls.PasswordKey;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.Terms;
@@ -27,15 +28,15 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.stereotype.Component;
 
 /**
  * Gives each instance a unique name, even if several instances claim the same name at once. Also refuses an instance
  * whose settings or password differ from those of the cluster.
+ *
+ * @param cities the default names of centers. Empty in an application, whose instances are named after host and port
  */
-@Component
 public record NameClaims(
-        HazelcastInstance hazelcast, PasswordKey key, DispatchProperties properties, Optional<Choices> choices) {
+        HazelcastInstance hazelcast, PasswordKey key, DispatchProperties properties, List<String> cities) {
     static final String MAP = "cities";
 
     /**
@@ -58,12 +59,6 @@ public record NameClaims(
      * @param seal derived from its password, to compare passwords without sending them
      */
     public record Claim(UUID member, String where, String seal) {}
-
-    /**
-     * The names for instances that are started without one. Without this bean, an instance is named after its host and
-     * port.
-     */
-    public record Choices(List<String> names) {}
 
     /**
      * Creates this instance with a name, and checks its settings. An instance of an older version that starts at the
@@ -150,7 +145,7 @@ public record NameClaims(
         Member self = hazelcast.getCluster().getLocalMember();
         String host = self.getAttribute(MemberConfig.HOST);
         if (host == null) {
-            return choices.orElseThrow().names().stream();
+            return cities.stream();
         }
         String name = host + ":" + self.getAddress().getPort();
         // Two machines can have the same host name

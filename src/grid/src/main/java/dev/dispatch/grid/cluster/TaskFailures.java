@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.stereotype.Component;
 import org.springframework.util.ErrorHandler;
 
 /**
@@ -18,7 +17,6 @@ import org.springframework.util.ErrorHandler;
  * <p>If a member leaves or does not answer, or if a shutdown interrupts the task, the failure is expected and logged at
  * debug level.
  */
-@Component
 public record TaskFailures(Meters meters) {
     private static final Logger log = LoggerFactory.getLogger(TaskFailures.class);
 

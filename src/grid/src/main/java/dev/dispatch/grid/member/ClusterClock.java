@@ -1,5 +1,7 @@
 package dev.dispatch.grid.member;
 
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.grid.settings.DispatchProperties;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -14,7 +16,7 @@ import java.util.function.LongSupplier;
  * that is on time corrects it. It goes back only when the member joins another cluster, or when Hazelcast subtracts a
  * pause of more than two minutes. Thread-safe.
  */
-final class ClusterClock implements InstantSource {
+public final class ClusterClock implements InstantSource {
     /** The clock slows down by at most 1/SLEW of the elapsed time. */
     private static final int SLEW = 100;
 
@@ -36,6 +38,13 @@ final class ClusterClock implements InstantSource {
         this.maxLateness = failureDetection.dividedBy(2).toNanos();
         this.lastRead = nanoTime.getAsLong();
         this.offset = offsetOf(clusterTime, lastRead);
+    }
+
+    public static ClusterClock of(HazelcastInstance hazelcast, DispatchProperties properties) {
+        return new ClusterClock(
+                hazelcast.getCluster()::getClusterTime,
+                System::nanoTime,
+                properties.cluster().failureDetection());
     }
 
     @Override

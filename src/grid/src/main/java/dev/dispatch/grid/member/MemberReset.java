@@ -21,14 +21,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.stereotype.Component;
 import org.springframework.util.ReflectionUtils;
 
 /**
  * Resets the member in place, so that it can join another cluster. This replaces Hazelcast's merges where a member list
  * decides which side of a split goes on. Thread-safe.
  */
-@Component
 public class MemberReset {
 
     /** The key of the user context that marks a member with a member list. */
@@ -42,7 +40,7 @@ public class MemberReset {
     private final HazelcastInstance hazelcast;
     private CompletableFuture<Void> latest = CompletableFuture.completedFuture(null);
 
-    MemberReset(HazelcastInstance hazelcast) {
+    public MemberReset(HazelcastInstance hazelcast) {
         this.hazelcast = hazelcast;
     }
 

@@ -3,7 +3,7 @@
  * Dispatch.
  *
  * <ul>
- *   <li>Start: {@link HazelcastConfiguration} starts the member with the settings of {@link MemberConfig}.
+ *   <li>Start: {@link MemberStarter} starts the member with the settings of {@link MemberConfig}.
  *   <li>Discovery: {@link MemberNetwork} chooses the addresses, and {@link ReachabilityJoiner} joins the members that
  *       answer.
  *   <li>Failure detection: {@link LostConnectionListener} for killed members; {@link FastFailover} for silent ones.

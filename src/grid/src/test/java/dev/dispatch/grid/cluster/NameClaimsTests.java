@@ -15,12 +15,12 @@ import com.hazelcast.internal.cluster.impl.ClusterDataSerializerHook;
 import dev.dispatch.grid.cluster.NameClaims.Claim;
 import dev.dispatch.grid.member.CompactType;
 import dev.dispatch.grid.member.MemberConfig;
+import dev.dispatch.grid.member.tls.PasswordKey;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.testing.TestSettings;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -166,11 +166,7 @@ class NameClaimsTests {
 
     private static NameClaims claims(HazelcastInstance member, String... settings) {
         DispatchProperties properties = TestSettings.of(settings);
-        return new NameClaims(
-                member,
-                new InstanceConfiguration().passwordKey(properties),
-                properties,
-                Optional.of(new NameClaims.Choices(CITIES)));
+        return new NameClaims(member, new PasswordKey(properties), properties, CITIES);
     }
 
     private static HazelcastInstance whenMapIsAskedFor(HazelcastInstance member, Runnable action) {

@@ -70,7 +70,7 @@ public final class LoopbackMembers implements AfterEachCallback {
 
     HazelcastInstance start(Config config, @Nullable MemberTls tls, @Nullable InstanceDirectory directory) {
         HazelcastInstance member =
-                HazelcastConfiguration.join(config, () -> new MemberNodeContext(tls, directory), Duration.ZERO);
+                MemberStarter.join(config, () -> new MemberNodeContext(tls, directory), Duration.ZERO);
         started.add(member);
         return member;
     }

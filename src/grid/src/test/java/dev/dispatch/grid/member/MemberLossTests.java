@@ -180,12 +180,12 @@ class MemberLossTests {
         oldest.getCluster().changeClusterState(ClusterState.FROZEN);
         Config config = members.config(Map.of());
         assertThatExceptionOfType(StartRefusedException.class)
-                .isThrownBy(() -> HazelcastConfiguration.join(
-                        config, () -> new MemberNodeContext(null, null), Duration.ofMillis(1)))
+                .isThrownBy(
+                        () -> MemberStarter.join(config, () -> new MemberNodeContext(null, null), Duration.ofMillis(1)))
                 .withMessageContaining("admits no instances");
 
-        CompletableFuture<HazelcastInstance> joining = CompletableFuture.supplyAsync(() ->
-                HazelcastConfiguration.join(config, () -> new MemberNodeContext(null, null), Duration.ofMinutes(3)));
+        CompletableFuture<HazelcastInstance> joining = CompletableFuture.supplyAsync(
+                () -> MemberStarter.join(config, () -> new MemberNodeContext(null, null), Duration.ofMinutes(3)));
         oldest.getCluster().changeClusterState(ClusterState.ACTIVE);
 
         HazelcastInstance joined = joining.get(3, TimeUnit.MINUTES);
@@ -199,8 +199,8 @@ class MemberLossTests {
         Config mismatch = members.config(Map.of()).setProperty("hazelcast.partition.count", "7");
 
         assertThatExceptionOfType(StartRefusedException.class)
-                .isThrownBy(() -> HazelcastConfiguration.join(
-                        mismatch, () -> new MemberNodeContext(null, null), Duration.ofHours(1)))
+                .isThrownBy(() ->
+                        MemberStarter.join(mismatch, () -> new MemberNodeContext(null, null), Duration.ofHours(1)))
                 .withMessageContaining("cannot join");
     }
 

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.boot;
 
+import dev.dispatch.engine.Engine;
 import dev.dispatch.engine.store.save.CommitStatus;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.store.StoreHealth;
@@ -10,35 +11,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import org.springframework.boot.availability.AvailabilityChangeEvent;
-import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
-import org.springframework.context.ApplicationListener;
 
 /**
  * The health of the cluster, the store and each kind, from what this instance already knows. It is DOWN only if a
  * restart helps. Other trouble is {@link StoreHealth#AT_RISK}, which Spring Boot leaves out of the health of the
  * application.
  */
-final class DispatchHealthIndicator
-        implements HealthIndicator, ApplicationListener<AvailabilityChangeEvent<LivenessState>> {
+final class DispatchHealthIndicator implements HealthIndicator {
     /** The same threshold as in the alert on late turns. */
     private static final Duration LATE = Duration.ofSeconds(10);
 
-    private final WorkerEngine engine;
-    private volatile boolean hasEnded;
+    private final Engine engine;
 
-    DispatchHealthIndicator(WorkerEngine engine) {
+    DispatchHealthIndicator(Engine engine) {
         this.engine = engine;
-    }
-
-    @Override
-    public void onApplicationEvent(AvailabilityChangeEvent<LivenessState> event) {
-        if (event.getSource() instanceof InstanceEventLog) {
-            hasEnded = true;
-        }
     }
 
     @Override
@@ -48,7 +37,7 @@ final class DispatchHealthIndicator
                     .withDetail("cluster", "This instance is starting or stopping")
                     .build();
         }
-        if (hasEnded) {
+        if (engine.needsRestart()) {
             return Health.down()
                     .withDetail("cluster", "This instance has left its cluster, and needs a restart")
                     .build();
@@ -64,9 +53,12 @@ final class DispatchHealthIndicator
         };
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("cluster", part.apply(cluster(engine.instances())));
-        engine.storeStatus().ifPresent(store -> details.put("store", part.apply(store(store))));
+        engine.store().ifPresent(store -> details.put("store", part.apply(store(store.status()))));
         Map<String, Object> kinds = new LinkedHashMap<>();
-        engine.runningKinds().turnRunners().forEach((name, kind) -> kinds.put(name, part.apply(kind(kind.lateness()))));
+        engine.ownKinds()
+                .keySet()
+                .forEach(name ->
+                        kinds.put(name, part.apply(kind(engine.kind(name).lateness()))));
         details.put("kinds", kinds);
         return status(statuses.stream().allMatch(Status.UP::equals))
                 .withDetails(details)

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.boot;
 
+import dev.dispatch.engine.Engine;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.call.WorkersRegistrar;
 import dev.dispatch.engine.call.testkit.ManualClock;
@@ -36,11 +37,13 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
@@ -56,35 +59,43 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @ConditionalOnMissingBean(ManualClock.class)
 class WorkersAutoConfiguration {
 
-    @Bean
+    @Bean("dispatch.engine")
     @Conditional(Enabled.class)
-    WorkerEngine workerEngine(ConfigurableApplicationContext application, ObjectProvider<LoggingSystem> logging) {
-        LoggingSystem loggers =
-                logging.getIfAvailable(() -> LoggingSystem.get(getClass().getClassLoader()));
-        return new WorkerEngine(application.getBeanFactory(), new EngineContext(application, loggers));
+    Engine engine(ConfigurableApplicationContext application, ObjectProvider<LoggingSystem> logging) {
+        return new Engine(
+                application,
+                logging.getIfAvailable(() -> LoggingSystem.get(getClass().getClassLoader())));
     }
 
     @Bean
     @Conditional(Enabled.class)
-    TurnPhase dispatchTurnPhase(WorkerEngine engine) {
-        return new TurnPhase(engine);
+    EngineLifecycle workerEngine(Engine engine) {
+        return new EngineLifecycle(engine);
+    }
+
+    @Bean
+    @Conditional(Enabled.class)
+    @DependsOn("workerEngine")
+    EngineLifecycle.TurnPhase dispatchTurnPhase(Engine engine, ApplicationContext application) {
+        return new EngineLifecycle.TurnPhase(engine, application);
     }
 
     @Bean
     @Conditional(Enabled.class)
     @Lazy(false)
-    StopAnnouncer dispatchStopAnnouncer(WorkerEngine engine, ConfigurableApplicationContext application) {
-        return new StopAnnouncer(engine, application);
+    EngineLifecycle.StopAnnouncer dispatchStopAnnouncer(Engine engine, ApplicationContext application) {
+        return new EngineLifecycle.StopAnnouncer(engine, application);
     }
 
     @Bean
     @Conditional(Enabled.class)
-    StorePause dispatchStorePause(WorkerEngine engine, ConfigurableApplicationContext application) {
-        return new StorePause(engine, application);
+    @DependsOn("workerEngine")
+    EngineLifecycle.StorePause dispatchStorePause(Engine engine, ConfigurableApplicationContext application) {
+        return new EngineLifecycle.StorePause(engine, application);
     }
 
     @Bean("dispatch.instances")
-    WorkerInstances dispatchInstances(ObjectProvider<WorkerEngine> engines) {
+    WorkerInstances dispatchInstances(ObjectProvider<Engine> engines) {
         return new InstanceNames(engines.getIfAvailable());
     }
 
@@ -99,7 +110,7 @@ class WorkersAutoConfiguration {
                                 settings, kinds, WorkerSettings.class, otherSettings(settings, beans));
                     }
                 },
-                kind -> isEnabled(settings) ? beans.getBean(WorkerEngine.class).add(kind) : refusing(kind));
+                kind -> isEnabled(settings) ? beans.getBean(Engine.class).add(kind) : refusing(kind));
     }
 
     private static List<ConfigurationPropertyName> otherSettings(Environment settings, ListableBeanFactory beans) {
@@ -130,9 +141,9 @@ class WorkersAutoConfiguration {
 
     /** Not a record, because an aspect of the application needs a subclass. */
     static class InstanceNames implements WorkerInstances {
-        private final @Nullable WorkerEngine engine;
+        private final @Nullable Engine engine;
 
-        InstanceNames(@Nullable WorkerEngine engine) {
+        InstanceNames(@Nullable Engine engine) {
             this.engine = engine;
         }
 
@@ -152,7 +163,7 @@ class WorkersAutoConfiguration {
             if (engine == null) {
                 throw new WorkersUnavailableException("There are no instances, as dispatch.enabled=false", null);
             }
-            return engine.runningKinds().instances;
+            return engine.instances();
         }
     }
 

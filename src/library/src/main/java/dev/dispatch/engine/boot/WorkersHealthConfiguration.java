@@ -1,5 +1,6 @@
 package dev.dispatch.engine.boot;
 
+import dev.dispatch.engine.Engine;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -13,12 +14,12 @@ import org.springframework.core.Ordered;
 @AutoConfiguration(after = WorkersAutoConfiguration.class)
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE) // or "after" would pull that configuration forward
 @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
-@ConditionalOnBean(WorkerEngine.class)
+@ConditionalOnBean(Engine.class)
 @ConditionalOnEnabledHealthIndicator("dispatch")
 class WorkersHealthConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "dispatchHealthIndicator")
-    DispatchHealthIndicator dispatchHealthIndicator(WorkerEngine engine) {
+    DispatchHealthIndicator dispatchHealthIndicator(Engine engine) {
         return new DispatchHealthIndicator(engine);
     }
 }

@@ -8,10 +8,12 @@ import static dev.dispatch.engine.settings.LibrarySetting.WEB_READ_ONLY_ROLE;
 import static dev.dispatch.engine.settings.LibrarySetting.WEB_ROLE;
 import static dev.dispatch.engine.settings.LibrarySetting.WEB_TRACE_URL;
 
+import dev.dispatch.engine.Engine;
 import dev.dispatch.engine.console.Authorities;
 import dev.dispatch.engine.console.ConsoleAccess;
 import dev.dispatch.engine.console.ConsoleRoutes;
 import dev.dispatch.engine.console.KindLookup;
+import dev.dispatch.engine.settings.EngineSettings;
 import dev.dispatch.engine.settings.LibrarySetting;
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import dev.dispatch.worker.Workers;
@@ -50,7 +52,7 @@ import org.springframework.web.servlet.function.support.RouterFunctionMapping;
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE) // or "after" would pull that configuration forward
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass(name = "org.springframework.web.servlet.DispatcherServlet")
-@ConditionalOnBean(WorkerEngine.class)
+@ConditionalOnBean(Engine.class)
 @Conditional(WorkersWebConfiguration.Enabled.class)
 class WorkersWebConfiguration {
     static final String ROUTES = "dispatchWorkersRoutes";
@@ -63,8 +65,7 @@ class WorkersWebConfiguration {
     }
 
     @Bean(ROUTES)
-    RouterFunction<?> dispatchWorkersRoutes(
-            ApplicationContext application, WorkerEngine engine, ApplicationRoutes own) {
+    RouterFunction<?> dispatchWorkersRoutes(ApplicationContext application, Engine engine, ApplicationRoutes own) {
         Environment settings = application.getEnvironment();
         ConsoleRoutes console = new ConsoleRoutes(
                 path(settings),
@@ -73,14 +74,14 @@ class WorkersWebConfiguration {
                 traceUrl(settings),
                 new KindLookup(
                         engine::clusterKinds,
-                        engine.kinds()::containsKey,
-                        kind -> engine.runningKinds().strandedRosters(kind),
-                        kind -> engine.runningKinds().survey().failedCalls(kind)),
+                        engine.ownKinds()::containsKey,
+                        kind -> engine.kind(kind).strandedRosters(),
+                        kind -> engine.survey().failedCalls(kind)),
                 engine::store,
                 engine::instances,
                 engine::overview,
-                () -> engine.runningKinds().survey(),
-                () -> engine.runningKinds().pauses());
+                engine::survey,
+                engine::pauses);
         return RouterFunctions.nest(own.negate(), console.routes());
     }
 
@@ -148,7 +149,7 @@ class WorkersWebConfiguration {
     }
 
     private static <T> LibrarySetting<T> withDefaultOfBundle(LibrarySetting<T> setting) {
-        T byDefault = new Binder(new MapConfigurationPropertySource(EngineContext.releasedDefaults()))
+        T byDefault = new Binder(new MapConfigurationPropertySource(EngineSettings.releasedDefaults()))
                 .bind(setting.name(), setting.type())
                 .orElse(setting.byDefault());
         return new LibrarySetting<>(setting.name(), setting.type(), byDefault);

@@ -1,6 +1,6 @@
 /**
- * Starts and stops the engine in a Spring Boot application; begin with {@code WorkerEngine}. Also serves the kinds that
- * only other instances have, and reports health.
+ * Connects the {@code Engine} to a Spring Boot application: its auto-configurations, its phases and its health. Begin
+ * with {@code WorkersAutoConfiguration}.
  */
 @NullMarked
 package dev.dispatch.engine.boot;

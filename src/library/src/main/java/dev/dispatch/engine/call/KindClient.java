@@ -146,6 +146,11 @@ public class KindClient<S> implements OutboxRelay.Kind {
         return rosters;
     }
 
+    /** What the delivery of follow-ups needs of this kind; null before {@link #open}. */
+    public FollowUpDelivery.@Nullable Kind forFollowUps() {
+        return pager == null ? null : new FollowUpDelivery.Kind(kind, rosters, this::checkKey);
+    }
+
     /** See {@link StoreReader#findBodies}; empty without a store. */
     public Map<UUID, byte[]> storedBodies(List<UUID> messages) {
         return Objects.requireNonNull(context)

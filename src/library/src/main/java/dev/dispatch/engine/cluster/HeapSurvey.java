@@ -17,32 +17,33 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Asks all rosters for their sizes, and finds the instances that hold them. Never blocks.
  *
- * @param kinds is read at each measurement
+ * @param kinds the rosters of each kind, by its name
  * @param inTurns see {@link HeapUsage.Heap#inTurns}; only that of this instance is known
  */
 public record HeapSurvey(
-        Instances instances, Map<String, ReplicatingClient> kinds, int replicas, LongSupplier inTurns) {
+        Instances instances, Supplier<Map<String, BatchingRosters>> kinds, int replicas, LongSupplier inTurns) {
     public CompletableFuture<HeapUsage> measure() {
         long pending = inTurns.getAsLong(); // first, because these changes are on their way into the rosters
         Map<RosterId, RosterBytes> rosters = new ConcurrentHashMap<>();
         List<CompletableFuture<?>> answers = new ArrayList<>();
-        kinds.forEach((kind, client) -> answers.add(client.rosters()
-                .submit(client.keys(), new SaveCommand.MeasureHeap())
-                .thenAcceptAsync(
-                        sizes -> sizes.forEach((key, bytes) -> rosters.put(new RosterId(kind, key), bytes)),
-                        Runnable::run)
-                .toCompletableFuture()));
+        kinds.get()
+                .forEach((kind, all) -> answers.add(all.submit(all.all(), new SaveCommand.MeasureHeap())
+                        .thenAcceptAsync(
+                                sizes -> sizes.forEach((key, bytes) -> rosters.put(new RosterId(kind, key), bytes)),
+                                Runnable::run)
+                        .toCompletableFuture()));
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .orTimeout(CallTimes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .thenApply(all -> new HeapUsage(rosters, heaps(pending), replicas));
+                .thenApply(done -> new HeapUsage(rosters, heaps(pending), replicas));
     }
 
     private List<HeapUsage.Heap> heaps(long pending) {
-        BatchingRosters any = kinds.values().iterator().next().rosters(); // all kinds share the same partitions
+        BatchingRosters any = kinds.get().values().iterator().next(); // all kinds share the same partitions
         Map<UUID, Set<Integer>> keys = new HashMap<>();
         for (int key : any.all()) {
             any.holders(key, replicas)

@@ -48,7 +48,6 @@ public final class TurnLoopLifecycle<S> {
      */
     public record Context(
             HazelcastInstance member,
-            ClusterMonitor cluster,
             @Nullable Committer committer,
             List<PoolGate> pools,
             InstantSource clock,
@@ -107,8 +106,8 @@ public final class TurnLoopLifecycle<S> {
     }
 
     /** Begins to maintain the rosters that this instance owns, but takes no turns yet. */
-    public void start() {
-        context.cluster().subscribe(loop::noticeChange);
+    public void start(ClusterMonitor monitor) {
+        monitor.subscribe(loop::noticeChange);
         loop.start();
     }
 

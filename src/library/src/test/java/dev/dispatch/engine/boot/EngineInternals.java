@@ -1,23 +1,34 @@
 package dev.dispatch.engine.boot;
 
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.spy;
+
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.Engine;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.InstanceSurvey;
+import dev.dispatch.engine.settings.EngineSettings;
 import dev.dispatch.engine.store.membership.Overview;
+import dev.dispatch.grid.cluster.GridMember;
 import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.member.MemberStarter;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** Gives tests of whole applications and the measurements access to the package-private parts of this package. */
@@ -33,23 +44,38 @@ public final class EngineInternals {
     public static class EngineWithDeclaredTypes {}
 
     public static boolean hasEngine(ApplicationContext application) {
-        return application.getBeanNamesForType(WorkerEngine.class).length > 0;
+        return application.getBeanNamesForType(Engine.class).length > 0;
     }
 
-    /** The engine has a Spring context of its own. */
-    public static ConfigurableApplicationContext context(ApplicationContext application) {
-        return contextOf(engine(application));
+    /** Lets the engine use another object for its Hazelcast member, so that a test can watch the calls. */
+    public static Consumer<GenericApplicationContext> wrapMember(UnaryOperator<HazelcastInstance> wrapper) {
+        BeanPostProcessor processor = new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String name) {
+                if (bean instanceof Engine) {
+                    Object setup = field(bean, "memberSetup", Object.class);
+                    MemberStarter starter = spy(field(setup, "starter", MemberStarter.class));
+                    doAnswer(call -> wrapper.apply((HazelcastInstance) call.callRealMethod()))
+                            .when(starter)
+                            .start(any(), any(), any(), any());
+                    ReflectionTestUtils.setField(setup, "starter", starter);
+                }
+                return bean;
+            }
+        };
+        return context -> context.getBeanFactory().addBeanPostProcessor(processor);
     }
 
-    /**
-     * Returns the {@link #context} if this bean is the engine, for a test that acts before the application has started.
-     */
-    public static Optional<ConfigurableApplicationContext> contextIfEngine(Object bean) {
-        return bean instanceof WorkerEngine engine ? Optional.of(contextOf(engine)) : Optional.empty();
+    public static EngineSettings settings(ApplicationContext application) {
+        return field(engine(application), "settings", EngineSettings.class);
+    }
+
+    public static GridMember gridMember(ApplicationContext application) {
+        return field(engine(application), "member", GridMember.class);
     }
 
     public static HazelcastInstance member(ApplicationContext application) {
-        return context(application).getBean(HazelcastInstance.class);
+        return gridMember(application).hazelcast();
     }
 
     /** Ends the member without a handover, as a crash of its process would. */
@@ -59,11 +85,12 @@ public final class EngineInternals {
 
     /** Publishes an event as a part of the member would. */
     public static void publishInMember(ApplicationContext application, Object event) {
-        context(application).publishEvent(event);
+        field(gridMember(application), "listener", ApplicationEventPublisher.class)
+                .publishEvent(event);
     }
 
     public static boolean isCallerOnly(ApplicationContext application) {
-        return contextOf(engine(application)).isCallerOnly();
+        return settings(application).isCallerOnly();
     }
 
     public static Instances instances(ApplicationContext application) {
@@ -75,12 +102,12 @@ public final class EngineInternals {
     }
 
     public static InstanceSurvey survey(ApplicationContext application) {
-        return engine(application).runningKinds().survey();
+        return engine(application).survey();
     }
 
     /** The kinds whose beans this instance has. */
     public static Map<String, KindClient<?>> kinds(ApplicationContext application) {
-        return engine(application).kinds();
+        return engine(application).ownKinds();
     }
 
     /** The kinds of all instances. */
@@ -93,7 +120,7 @@ public final class EngineInternals {
     }
 
     public static BatchingRosters rosters(ApplicationContext application, String kind) {
-        return engine(application).runningKinds().rosters(kind);
+        return engine(application).kind(kind).rosters();
     }
 
     /** What each health indicator of Dispatch reports. An application has one at most. */
@@ -110,30 +137,30 @@ public final class EngineInternals {
 
     /** Runs contexts that have only the console, on the engine of a running application. */
     public static WebApplicationContextRunner consoleRunner(ApplicationContext application) {
-        WorkerEngineFactory engine = new WorkerEngineFactory(engine(application));
+        EngineFactory engine = new EngineFactory(engine(application));
         return new WebApplicationContextRunner()
                 .withInitializer(context -> context.getBeanFactory().registerSingleton("engine", engine))
                 .withConfiguration(AutoConfigurations.of(WorkersWebConfiguration.class));
     }
 
-    private static WorkerEngine engine(ApplicationContext application) {
-        return application.getBean(WorkerEngine.class);
+    private static Engine engine(ApplicationContext application) {
+        return application.getBean(Engine.class);
     }
 
-    private static EngineContext contextOf(WorkerEngine engine) {
-        return (EngineContext) Objects.requireNonNull(ReflectionTestUtils.getField(engine, "context"));
+    private static <T> T field(Object owner, String name, Class<T> type) {
+        return type.cast(Objects.requireNonNull(ReflectionTestUtils.getField(owner, name)));
     }
 
     /** Lends the engine to another context, which does not stop the product of a factory. */
-    private record WorkerEngineFactory(WorkerEngine engine) implements FactoryBean<WorkerEngine> {
+    private record EngineFactory(Engine engine) implements FactoryBean<Engine> {
         @Override
-        public WorkerEngine getObject() {
+        public Engine getObject() {
             return engine;
         }
 
         @Override
         public Class<?> getObjectType() {
-            return WorkerEngine.class;
+            return Engine.class;
         }
     }
 }

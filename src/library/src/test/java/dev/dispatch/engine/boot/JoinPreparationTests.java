@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hazelcast.core.DistributedObject;
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.lifecycle.Rehearsal;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.HookedApplication;

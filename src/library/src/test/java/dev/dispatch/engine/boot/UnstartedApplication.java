@@ -45,8 +45,7 @@ public class UnstartedApplication {
 
     /** The settings that the engine would start with. */
     public static DispatchProperties properties(ApplicationContext application) {
-        return Binder.get(EngineInternals.context(application).getEnvironment())
-                .bindOrCreate("dispatch", DispatchProperties.class);
+        return EngineInternals.settings(application).properties();
     }
 
     public static WorkerSettings settings(ApplicationContext application, String kind) {

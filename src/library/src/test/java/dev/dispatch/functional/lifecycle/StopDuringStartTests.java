@@ -31,16 +31,13 @@ class StopDuringStartTests {
     private final String cluster = "--dispatch.cluster.name=stopped-" + FreePorts.first();
 
     static class StoppedApplication {
-        /** The first arguments are the port, and the class of the bean or event after which the process stops. */
+        /** The first arguments are the port, and the method in which the process stops. */
         public static void main(String[] arguments) {
             SpringApplication application = new InstanceBuilder(HookedApplication.class)
                     .inCluster(Integer.parseInt(arguments[0]))
-                    .beans(HookedApplication.hook(bean -> {
-                        if (bean.getClass().getSimpleName().equals(arguments[1])) {
-                            new Thread(() -> System.exit(SIGTERM_STATUS)).start();
-                            waitLikeHazelcast();
-                        }
-                        return bean;
+                    .beans(HookedApplication.when(arguments[1], "getCluster", () -> {
+                        new Thread(() -> System.exit(SIGTERM_STATUS)).start();
+                        waitLikeHazelcast();
                     }))
                     .build();
             // Otherwise the process can end before Spring Boot has reported the failed start
@@ -68,9 +65,9 @@ class StopDuringStartTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"none, HazelcastInstanceProxy", "sqlite, MemberLifecycle"})
-    void stopIsQuiet(String store, String bean, @TempDir Path folder) throws Exception {
-        assertStopsQuietly(store, bean, folder);
+    @CsvSource({"none, ClusterClock.of", "sqlite, MembershipService.start"})
+    void stopIsQuiet(String store, String method, @TempDir Path folder) throws Exception {
+        assertStopsQuietly(store, method, folder);
     }
 
     /** The instances share a store, but search for each other at different ports. */
@@ -79,11 +76,11 @@ class StopDuringStartTests {
     void stopOfAnInstanceThatHasMissedItsPeerIsQuiet(@TempDir Path folder) throws Exception {
         var first = dispatch.application(HookedApplication.class)
                 .run(cluster, "--dispatch.store.type=sqlite", "--dispatch.store.file=" + folder.resolve("db"));
-        assertStopsQuietly("sqlite", "ContextStartedEvent", folder);
+        assertStopsQuietly("sqlite", "LocalInstance.announce", folder);
         assertThat(first.isRunning()).isTrue();
     }
 
-    private void assertStopsQuietly(String store, String bean, Path folder) throws Exception {
+    private void assertStopsQuietly(String store, String method, Path folder) throws Exception {
         Path log = folder.resolve("log");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -92,7 +89,7 @@ class StopDuringStartTests {
                         System.getProperty("java.class.path"),
                         StoppedApplication.class.getName(),
                         String.valueOf(FreePorts.first()),
-                        bean,
+                        method,
                         cluster,
                         "--logging.level.com.hazelcast=warn",
                         "--logging.level.dev.dispatch=info",

@@ -13,6 +13,11 @@ public record OwnerClocks(InstantSource wall, InstantSource cluster) {
     /** The key of the clocks in the user context of their member. */
     public static final String KEY = "dispatch.clocks";
 
+    /** Hazelcast creates the commands that arrive, so they can find these clocks only through their member. */
+    public void registerAt(HazelcastInstance member) {
+        member.getUserContext().put(KEY, this);
+    }
+
     /** Null while the member is starting. */
     static @Nullable OwnerClocks of(HazelcastInstance member) {
         return (OwnerClocks) member.getUserContext().get(KEY);

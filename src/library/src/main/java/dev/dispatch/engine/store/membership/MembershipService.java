@@ -10,7 +10,6 @@ import dev.dispatch.engine.store.save.CrashCheck;
 import dev.dispatch.grid.cluster.PermitSource;
 import dev.dispatch.grid.cluster.TaskFailures;
 import dev.dispatch.grid.member.MemberConfig;
-import dev.dispatch.grid.member.MemberConfigCustomizer;
 import dev.dispatch.grid.member.MemberReset;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
@@ -31,7 +30,7 @@ import org.springframework.util.ErrorHandler;
  * Starts and stops the parts of this package. It lives longer than the Hazelcast member: the member needs the rows of
  * the others to find them, and the others need the reports of this instance until its member has left.
  */
-public final class MembershipService implements MemberConfigCustomizer {
+public final class MembershipService {
     /** How long a stop waits for a database that does not answer. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
@@ -107,8 +106,7 @@ public final class MembershipService implements MemberConfigCustomizer {
         heartbeatLoop.wake();
     }
 
-    @Override
-    public void customize(Config config) {
+    public void configure(Config config) {
         config.getMemberAttributeConfig()
                 .setAttribute(MemberConfig.PROCESS, heartbeat.self.process().toString());
         HazelcastMember.configure(config, this::answerPing);
@@ -119,7 +117,8 @@ public final class MembershipService implements MemberConfigCustomizer {
      *
      * @throws StartRefusedException if the members have another store
      */
-    public PermitSource start(HazelcastInstance hazelcast, MemberReset reset) {
+    public PermitSource start(HazelcastInstance hazelcast) {
+        MemberReset reset = new MemberReset(hazelcast);
         HazelcastMember member = new HazelcastMember(hazelcast, resetsAllowed.thenApply(allowed -> reset));
         wait.retry(new SameStoreCheck(member, heartbeat, directory)::tryToVerify);
         MemberListPermits started = new MemberListPermits(
