@@ -190,7 +190,7 @@ public final class Engine {
     public <S> Workers<S> add(WorkerKind<S> kind) {
         KindClient<S> client = new KindClient<>(kind, clock);
         declared.put(kind.name(), client);
-        return client.workers();
+        return client.bean();
     }
 
     // ---- Start
@@ -483,7 +483,7 @@ public final class Engine {
         declared.values().stream().filter(client -> client.kind().isRecurring()).forEach(jobs -> {
             Runnable reconciler = new DelegatingErrorHandlingRunnable(
                     new JobReconciler(
-                            jobs.workers(),
+                            jobs.bean(),
                             jobs.kind().jobNames(),
                             shared().directory()::jobsByMember,
                             () -> Instant.ofEpochMilli(instances().clusterTime())),
@@ -728,9 +728,9 @@ public final class Engine {
         return kinds.values().stream().collect(Collectors.toMap(RunningKind::name, RunningKind::rosters));
     }
 
-    private FollowUpDelivery.@Nullable Kind findForFollowUps(String name) {
+    private @Nullable KindClient<?> findForFollowUps(String name) {
         RunningKind kind = kinds.get(name);
-        return kind == null ? null : kind.client().forFollowUps();
+        return kind != null && kind.client().wasOpened() ? kind.client() : null;
     }
 
     private void forwardLater(Runnable task, Duration delay) {

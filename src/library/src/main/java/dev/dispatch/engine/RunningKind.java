@@ -130,7 +130,7 @@ public final class RunningKind {
 
     /** Begins to take scheduled turns, and to apply the schedules that a deploy has changed. */
     void takeTurns(TaskThread background) {
-        turns.takeTurns(client.rosters(), background, () -> shared.directory().processesWith(name()));
+        turns.takeTurns(client, background, () -> shared.directory().processesWith(name()));
     }
 
     /** The turn loop has fetched these events from a roster, such as replies and dead letters. */
@@ -141,7 +141,7 @@ public final class RunningKind {
 
     /** Waits for the calls that are under way, and ends the loop. The client must refuse further calls by now. */
     void stop() {
-        client.close();
+        client.awaitChanges();
         turns.stop();
     }
 

@@ -1,6 +1,5 @@
 package dev.dispatch.worker;
 
-import dev.dispatch.engine.call.KeyChecker;
 import dev.dispatch.engine.call.KindWorkers;
 import dev.dispatch.engine.call.testkit.ManualClock;
 import dev.dispatch.engine.call.testkit.ManualRoster;
@@ -56,7 +55,7 @@ public final class TestWorkers<S> extends KindWorkers<S> {
 
     /** Also for {@link AutoConfigureTestWorkers}, by reflection. */
     private TestWorkers(ManualRoster<S> roster) {
-        super(roster.kind(), roster, roster, KeyChecker.WITHOUT_STORE, roster, roster.clock()::now);
+        super(roster, roster.clock()::now);
         this.roster = roster;
         roster.clock().add(watches);
     }

@@ -7,23 +7,19 @@ import dev.dispatch.engine.call.FollowUpDelivery;
 import dev.dispatch.engine.call.FollowUpForwarder;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.call.KindWorkers;
-import dev.dispatch.engine.call.ReplyWaiter;
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.DurableClient;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
-import dev.dispatch.engine.model.mailbox.KeyCheck;
-import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.turn.TurnInternals;
 import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.grid.cluster.FreezeDetector;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.simulation.SimulatedWorkers.State;
 import dev.dispatch.worker.Workers;
-import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -153,35 +149,14 @@ final class SimulatedInstance {
 
     private FollowUpForwarder forwarder() {
         return new FollowUpForwarder(
-                new FollowUpDelivery(
-                        name -> new FollowUpDelivery.Kind(kind, new SimulatedRosterClient(world, this), this::checkKey),
-                        clock),
+                new FollowUpDelivery(name -> new SimulatedRosterClient(world, this), clock),
                 (round, delay) -> spawn(delay.toMillis(), round),
                 world::handle);
     }
 
     /** The real implementation, for one thread. */
     Workers<State> workers() {
-        RosterClient rosters = new SimulatedRosterClient(world, this);
-        return new KindWorkers<>(
-                kind,
-                rosters,
-                new ReplyWaiter(rosters, client, acknowledgments, clock, () -> new SimulatedAnswer<>(this)),
-                this::checkKey,
-                (name, since) -> Optional.empty(),
-                clock);
-    }
-
-    /** The rosters of a simulation keep their ended workers, so the store need not tell the last state. */
-    private KeyCheck checkKey(Message message, long keptSince) {
-        try {
-            boolean isStored = store != null
-                    && store.contains(
-                            kind.name(), message.name(), Objects.requireNonNull(message.key()), clock.millis());
-            return new KeyCheck(isStored ? KeyCheck.Result.STORED : KeyCheck.Result.NOT_FOUND, null, keptSince);
-        } catch (StoreException e) {
-            throw new WorkersUnavailableException(SimulatedSenders.UNCHECKED, e);
-        }
+        return new KindWorkers<>(new SimulatedRosterClient(world, this), clock);
     }
 
     SimulatedStore store() {

@@ -1,18 +1,30 @@
 package dev.dispatch.simulation;
 
+import dev.dispatch.engine.call.KindConnection;
+import dev.dispatch.engine.call.ReplyWaiter;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.simulation.SimulatedWorkers.State;
 import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The rosters as one thread of an instance sees them. Does what {@code LifecycleGuard} does, without its lock. */
-final class SimulatedRosterClient implements RosterClient {
+/** The rosters as one thread of an instance sees them. Does what {@code KindClient} does, without its lock. */
+final class SimulatedRosterClient implements KindConnection<State> {
 
     private final WorkerSimulation world;
     private final SimulatedInstance instance;
@@ -64,5 +76,43 @@ final class SimulatedRosterClient implements RosterClient {
     @Override
     public LocatedWorker locate(WorkerSnapshot worker) {
         return new LocatedWorker(worker, instance.member.id, "");
+    }
+
+    @Override
+    public WorkerKind<State> kind() {
+        return instance.kind;
+    }
+
+    @Override
+    public Reply awaitReply(Function<Message.Caller, Message> send, Duration timeout, CallerLimit.Wait wait) {
+        return new ReplyWaiter(
+                        this,
+                        instance.client,
+                        instance.acknowledgments,
+                        instance.clock,
+                        () -> new SimulatedAnswer<>(instance))
+                .await(send, timeout, wait);
+    }
+
+    /** The rosters of a simulation keep their ended workers, so the store need not tell the last state. */
+    @Override
+    public KeyCheck checkKey(Message message, long keptSince) {
+        try {
+            boolean isStored = world.scenario.hasStore()
+                    && instance.store()
+                            .contains(
+                                    kind().name(),
+                                    message.name(),
+                                    Objects.requireNonNull(message.key()),
+                                    instance.clock.millis());
+            return new KeyCheck(isStored ? KeyCheck.Result.STORED : KeyCheck.Result.NOT_FOUND, null, keptSince);
+        } catch (StoreException e) {
+            throw new WorkersUnavailableException(SimulatedSenders.UNCHECKED, e);
+        }
+    }
+
+    @Override
+    public Optional<WorkerSnapshot> findStoredEnd(String name, long since) {
+        return Optional.empty();
     }
 }

@@ -132,7 +132,7 @@ class WorkersAutoConfiguration {
     private static Workers<?> refusing(WorkerKind<?> kind) {
         KindClient<?> client = new KindClient<>(kind, InstantSource.system());
         client.refuse("The workers of %s cannot be used, as dispatch.enabled=false".formatted(kind.name()));
-        return client.workers();
+        return client.bean();
     }
 
     static boolean isEnabled(Environment settings) {

@@ -5,9 +5,13 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.OutboxRow.Operation;
+import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.worker.OnCommit;
+import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.Workers;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,25 +56,42 @@ abstract class DeferredChanges<S> implements OnCommit<S> {
         // The instance that applies the row may lack the bean, so the row carries the initial state
         NewWorker initial = workers.encoder.initialWorker(encoded.name(), now);
         workers.rosters.reserve(HeapRegions.bytesOf(encoded));
-        submit(row(Operation.SEND, name, initial, encoded), () -> workers.sender.forward(encoded, initial));
+        submit(row(Operation.SEND, name, initial, encoded), () -> workers.forward(encoded, initial));
     }
 
     /** Reserves the memory for the worker of a row, because nothing can refuse it after the commit. */
     final void reserveWorker(OutboxRow row) {
         if (row.worker() != null) {
-            workers.enlister.reserve(row.worker());
+            workers.reserve(row.worker());
         }
     }
 
     private NewWorker encode(String name, S state) {
         return workers.encoder.newWorker(
-                name, state, workers.clock.millis(), 0, workers.encoder.kind().trace());
+                name, state, workers.clock.millis(), 0, workers.rosters.kind().trace());
     }
 
     private OutboxRow row(
             Operation operation, String givenName, @Nullable NewWorker worker, @Nullable Message message) {
         String name = worker != null ? worker.name() : workers.encoder.checkName(givenName);
-        RosterId roster = new RosterId(workers.encoder.kind().name(), workers.rosters.key(name));
+        RosterId roster = new RosterId(workers.rosters.kind().name(), workers.rosters.key(name));
         return new OutboxRow(0, roster, operation, workers.clock.millis(), name, worker, message);
+    }
+
+    /** The implementation of {@link Workers#afterTurn}. It adds each change to the result of the turn. */
+    static final class AfterTurn<S> extends DeferredChanges<S> {
+
+        private final Turn turn;
+
+        AfterTurn(KindWorkers<S> workers, Turn turn) {
+            super(workers);
+            this.turn = Objects.requireNonNull(turn, "The turn is null");
+        }
+
+        @Override
+        void submit(OutboxRow row, Runnable plainCall) {
+            reserveWorker(row);
+            CurrentTurn.addFollowUp(turn, row);
+        }
     }
 }

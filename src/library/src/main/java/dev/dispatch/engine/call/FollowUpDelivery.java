@@ -11,8 +11,6 @@ import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.turn.EffectsCollector;
-import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.Workers;
@@ -40,15 +38,12 @@ import org.slf4j.LoggerFactory;
  *
  * @param kinds returns null for a kind that this instance does not know yet
  */
-public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSource clock) {
+public record FollowUpDelivery(Function<String, @Nullable KindConnection<?>> kinds, InstantSource clock) {
 
     /** A long round confirms in between, so that a failover repeats little work. */
     private static final long CONFIRM_MILLIS = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
-
-    /** A kind whose workers make or get follow-ups. */
-    public record Kind(WorkerKind<?> definition, RosterClient rosters, KeyChecker keys) {}
 
     /** The result of a round. */
     public enum Progress {
@@ -66,32 +61,31 @@ public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSo
      * @throws WorkersUnavailableException if the source does not answer
      */
     public Progress deliver(RosterId source) {
-        Kind kind = Objects.requireNonNull(kinds.apply(source.kind()));
-        RosterClient rosters = kind.rosters();
+        KindConnection<?> client = Objects.requireNonNull(kinds.apply(source.kind()));
         int key = source.key();
-        Batches batches = rosters.query(Set.of(key), new FollowUpCommand.Find()).get(key);
+        Batches batches = client.query(Set.of(key), new FollowUpCommand.Find()).get(key);
         if (batches != null && !batches.unchecked().isEmpty()) {
             List<UUID> ids = batches.unchecked().stream().map(Message::id).toList();
             List<KeyCheck> checks = batches.unchecked().stream()
-                    .map(each -> kind.keys().check(each, 0))
+                    .map(each -> client.checkKey(each, 0))
                     .toList();
-            rosters.change(Map.of(key, new MessageCommand.Settle(ids, checks, clock.millis())));
+            client.change(Map.of(key, new MessageCommand.Settle(ids, checks, clock.millis())));
             return Progress.ADVANCED;
         }
         if (batches != null && !batches.awaitingSuccessor().isEmpty()) {
-            return passOn(kind, batches.awaitingSuccessor());
+            return passOn(client, batches.awaitingSuccessor());
         }
         if (batches == null || batches.all().isEmpty()) {
             return Progress.DONE;
         }
-        if (rosters.change(Map.of(key, FollowUpCommand.Verify.of(batches))) > 0) {
+        if (client.change(Map.of(key, FollowUpCommand.Verify.of(batches))) > 0) {
             return Progress.BLOCKED;
         }
         Progress progress = Progress.BLOCKED;
         for (Iterator<Batch> rest = batches.all().iterator(); rest.hasNext(); ) {
             List<FollowUp> applied = applySome(rest);
             if (!applied.isEmpty()) {
-                rosters.change(Map.of(
+                client.change(Map.of(
                         key,
                         new FollowUpCommand.Confirm(
                                 applied.stream().map(FollowUp::id).toList())));
@@ -102,14 +96,14 @@ public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSo
         return progress;
     }
 
-    private Progress passOn(Kind kind, List<Message> firstMessages) {
-        if (kind.definition().messages() == null) {
+    private Progress passOn(KindConnection<?> client, List<Message> firstMessages) {
+        if (client.kind().messages() == null) {
             return Progress.DONE; // only an instance with the Receiver knows the initial state
         }
         for (Message first : firstMessages) {
-            KeyCheck key = first.key() == null ? KeyCheck.NONE : kind.keys().check(first, 0);
-            NewWorker successor = EffectsCollector.successor(kind.definition(), first.name(), clock.millis());
-            kind.rosters().change(first.name(), new MessageCommand.PassOn(first, key, successor, clock.millis()));
+            KeyCheck key = first.key() == null ? KeyCheck.NONE : client.checkKey(first, 0);
+            NewWorker successor = EffectsCollector.successor(client.kind(), first.name(), clock.millis());
+            client.change(first.name(), new MessageCommand.PassOn(first, key, successor, clock.millis()));
         }
         return Progress.ADVANCED;
     }
@@ -128,27 +122,24 @@ public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSo
         confirmed.stream()
                 .collect(Collectors.groupingBy(each -> each.row().roster()))
                 .forEach((target, its) -> Objects.requireNonNull(kinds.apply(target.kind()))
-                        .rosters()
                         .change(Map.of(target.key(), FollowUpCommand.Forget.of(its))));
     }
 
     /** Returns how many follow-ups the target has confirmed. */
     private int apply(Batch batch) {
         OutboxRow first = batch.followUps().get(0).row();
-        Kind kind = kinds.apply(first.roster().kind());
-        if (kind == null) {
+        KindConnection<?> client = kinds.apply(first.roster().kind());
+        if (client == null) {
             return 0;
         }
         // A full mailbox must not block a terminate, which turns all its messages into dead letters
         int limit = batch.endsTarget()
                 ? Integer.MAX_VALUE
-                : kind.definition().settings().maxMessages();
+                : client.kind().settings().maxMessages();
         try {
-            return kind.rosters()
-                    .change(
-                            first.name(),
-                            new FollowUpCommand.Apply(
-                                    batch.followUps(), replacement(kind, first), limit, clock.millis()));
+            return client.change(
+                    first.name(),
+                    new FollowUpCommand.Apply(batch.followUps(), replacement(client, first), limit, clock.millis()));
         } catch (WorkersUnavailableException e) {
             log.debug(
                     "Could not apply the changes of afterTurn to {} ({}); retrying",
@@ -159,13 +150,12 @@ public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSo
         }
     }
 
-    private WorkerCommand.@Nullable UpdateWorker replacement(Kind kind, OutboxRow row) {
+    private WorkerCommand.@Nullable UpdateWorker replacement(KindConnection<?> client, OutboxRow row) {
         WorkerSnapshot worker = row.operation() == OutboxRow.Operation.PUT
-                ? kind.rosters().lookUp(row.name()).worker()
+                ? client.lookUp(row.name()).worker()
                 : null;
         return worker == null
                 ? null
-                : new UpdateCommands<>(kind.definition(), clock)
-                        .forOutboxRow(worker, Objects.requireNonNull(row.worker()));
+                : new UpdateCommands<>(client.kind(), clock).forOutboxRow(worker, Objects.requireNonNull(row.worker()));
     }
 }

@@ -2,6 +2,7 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.DurableClient;
 import dev.dispatch.engine.cluster.HeapBudget;
+import dev.dispatch.engine.cluster.HeapLimit;
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
@@ -10,22 +11,26 @@ import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.store.StoreReader;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.OutboxWriter;
+import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.engine.turn.pool.PoolGate;
-import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.member.ProtocolFeature;
+import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.PageRequest;
 import dev.dispatch.grid.registry.RosterClient;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.registry.WorkerPage;
 import dev.dispatch.grid.registry.WorkerPager;
+import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerQuery;
 import dev.dispatch.grid.roster.WorkerSnapshot;
@@ -33,21 +38,28 @@ import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the callers at this instance to the workers of one kind, wherever those live. The callers are the
- * application, the console and the relay of the outbox. The client exists before the engine starts, so that beans can
- * inject its {@link #workers}. Thread-safe.
+ * Connects the callers at this instance to the workers of one kind, wherever those live in the cluster. The callers are
+ * the application, the console and the relay of the outbox. Thread-safe.
+ *
+ * <p>The client exists before the engine starts, so that beans can inject its {@link #bean}. It refuses calls until the
+ * engine {@linkplain #open opens} it, and again when the instance {@linkplain #refuse stops}.
  */
-public class KindClient<S> implements OutboxRelay.Kind {
+public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
 
     /** The parts of an instance that the clients of all kinds share. */
     public record Context(
@@ -57,54 +69,40 @@ public class KindClient<S> implements OutboxRelay.Kind {
             FollowUpForwarder followUps,
             List<PoolGate> gates) {}
 
+    /** The parts that need a running engine. */
+    private record Open(
+            Context context,
+            ReplicatingClient cluster,
+            ReplyWaiter replies,
+            @Nullable OutboxWriter outbox,
+            CallerLimit callers,
+            WatchPoller poller,
+            WorkerPager pager) {}
+
     private final WorkerKind<S> kind;
-    private final LifecycleGuard rosters = new LifecycleGuard();
     private final KindWorkers<S> workers;
 
-    private volatile @Nullable Context context;
-    private volatile @Nullable Instances instances;
-    private volatile @Nullable WorkerPager pager;
+    /** Each change holds the read lock, so that a stop can wait for all changes. */
+    private final ReadWriteLock changes = new ReentrantReadWriteLock();
 
-    /** Creates a client whose calls fail until {@link #open}. */
-    @SuppressWarnings("this-escape") // KindWorkers only stores the reference
+    private volatile @Nullable Open open;
+    private volatile @Nullable String refusal;
+    private volatile @Nullable KindPause pause;
+
+    @SuppressWarnings("this-escape") // KindWorkers only stores the reference, and reads the kind
     public KindClient(WorkerKind<S> kind, InstantSource clock) {
         this.kind = kind;
-        this.workers = new KindWorkers<>(kind, rosters, rosters, this::checkKey, this::findStoredEnd, clock);
+        this.workers = new KindWorkers<>(this, clock);
     }
 
-    /** Accepts calls from now on. */
-    public void open(ReplicatingClient client, Context shared) {
-        Optional<WorkerStore> store = shared.store();
-        context = shared;
-        instances = client.instances();
-        workers.watches.onAdd = new WatchPoller(kind.name(), workers.watches, client)::start;
-        pager = new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS);
-        store.map(WorkerStore::outbox)
-                .ifPresent(outbox ->
-                        workers.onCommit.useOutbox(new OutboxWriter(outbox, client.rosters(), client.nanoTime())));
-        workers.callers.set(new CallerLimit(
-                kind.name(),
-                shared.gates(),
-                store.flatMap(WorkerStore::borrowedPool).orElse(null),
-                kind.settings().awaitStore() || client.properties().store().acknowledge() == Acknowledge.STORED));
-        ReplySource replies =
-                new ReplyWaiter(rosters, client, shared.acknowledgments(), workers.clock, CompletableFuture::new);
-        rosters.open(
-                store.isPresent() ? new DurableClient(kind.name(), client, shared.acknowledgments()) : client,
-                replies,
-                shared.heap());
+    /** The bean that the application injects. */
+    public Workers<S> bean() {
+        return workers;
     }
 
-    /**
-     * Sends the replies of a roster to their callers, and forwards its follow-ups. Must follow {@link #open}. Does not
-     * block.
-     */
-    public void onEvents(int roster, RosterEvents events) {
-        Context shared = Objects.requireNonNull(context);
-        shared.acknowledgments().sendUnsaved(events.replies());
-        if (events.hasFollowUps()) {
-            shared.followUps().wake(new RosterId(kind.name(), roster));
-        }
+    @Override
+    public WorkerKind<S> kind() {
+        return kind;
     }
 
     /** Makes the next change of {@code onCommit()} without a transaction warn, because it may be in a reactive one. */
@@ -112,73 +110,137 @@ public class KindClient<S> implements OutboxRelay.Kind {
         workers.onCommit.expectReactiveTransactions();
     }
 
+    /** Accepts calls from now on. */
+    public void open(ReplicatingClient client, Context context) {
+        Optional<WorkerStore> store = context.store();
+        boolean needsStore =
+                kind.settings().awaitStore() || client.properties().store().acknowledge() == Acknowledge.STORED;
+        open = new Open(
+                context,
+                store.isPresent() ? new DurableClient(kind.name(), client, context.acknowledgments()) : client,
+                new ReplyWaiter(this, client, context.acknowledgments(), workers.clock, CompletableFuture::new),
+                store.map(WorkerStore::outbox)
+                        .map(outbox -> new OutboxWriter(outbox, client.rosters(), client.nanoTime()))
+                        .orElse(null),
+                new CallerLimit(
+                        kind.name(),
+                        context.gates(),
+                        store.flatMap(WorkerStore::borrowedPool).orElse(null),
+                        needsStore),
+                new WatchPoller(kind.name(), workers.watches, client),
+                new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS));
+    }
+
+    public boolean wasOpened() {
+        return open != null;
+    }
+
     /** Refuses all further calls with this message, and closes the watches. */
     public void refuse(String message) {
-        rosters.refuse(message);
+        refusal = message;
         workers.watches.closeAll();
     }
 
-    /** Waits for the changes that are in flight. Must follow {@link #refuse}. */
-    public void close() {
-        rosters.close();
+    /** Waits until each change that is under way has been acknowledged or has failed. Must follow {@link #refuse}. */
+    @SuppressWarnings("LockNotBeforeTry") // only waits for the readers
+    public void awaitChanges() {
+        changes.writeLock().lock();
+        changes.writeLock().unlock();
     }
 
-    /** Refuses {@link Workers#call} during a pause of the kind. Null ends the pause. */
-    public void setPause(@Nullable KindPause pause) {
-        workers.pause = pause;
+    /** Throws before the start and after the stop. */
+    private Open accepting() {
+        Open parts = open;
+        String message = refusal;
+        if (message != null) {
+            throw new WorkersUnavailableException(message, null);
+        }
+        if (parts == null) {
+            // A caller must not wait here, because it may hold a lock, a connection or a bean that the start needs
+            throw new IllegalStateException(
+                    "Workers can be used once the application has started, such as in an ApplicationRunner."
+                            + " With Spring Modulith, turn off republish-outstanding-events-on-restart, and call"
+                            + " IncompleteEventPublications.resubmitIncompletePublications in such a runner");
+        }
+        return parts;
     }
 
-    public Optional<KindPause> pause() {
-        return Optional.ofNullable(workers.pause);
+    /** Throws only if the client was never opened. A row of the outbox needs no cluster, so it works after the stop. */
+    private Open opened() {
+        Open parts = open;
+        return parts != null ? parts : accepting();
     }
 
-    public WorkerKind<S> kind() {
-        return kind;
-    }
+    // ---- For KindWorkers
 
-    /** The bean that the application injects. */
-    public Workers<S> workers() {
-        return workers;
-    }
-
-    /** The rosters, for callers that do not decode states. */
-    public RosterClient rosters() {
-        return rosters;
-    }
-
-    /** What the delivery of follow-ups needs of this kind; null before {@link #open}. */
-    public FollowUpDelivery.@Nullable Kind forFollowUps() {
-        return pager == null ? null : new FollowUpDelivery.Kind(kind, rosters, this::checkKey);
-    }
-
-    /** See {@link StoreReader#findBodies}; empty without a store. */
-    public Map<UUID, byte[]> storedBodies(List<UUID> messages) {
-        return Objects.requireNonNull(context)
-                .store()
-                .map(store -> store.reader().findBodies(messages))
-                .orElse(Map.of());
-    }
-
-    /** See {@link WorkerReader#lastEnd}. */
-    public Optional<WorkerSnapshot> lastEnd(String name) {
-        return workers.reader.lastEnd(name);
-    }
-
-    private Optional<WorkerSnapshot> findStoredEnd(String name, long since) {
-        return Objects.requireNonNull(context)
-                .store()
-                .flatMap(store -> store.reader().findEnded(kind.name(), rosters.key(name), name, since));
-    }
-
-    /** See {@link KeyChecker#check}. */
-    public KeyCheck checkKey(Message message, long keptSince) {
-        WorkerStore store = Objects.requireNonNull(context).store().orElse(null);
-        String name = message.name();
+    @Override
+    public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+        changes.readLock().lock();
         try {
-            if (store == null
-                    || !store.keys()
-                            .contains(
-                                    kind.name(), name, Objects.requireNonNull(message.key()), workers.clock.millis())) {
+            ReplicatingClient cluster = accepting().cluster();
+            cluster.gate().requireNotSuspended();
+            return cluster.change(commands);
+        } finally {
+            changes.readLock().unlock();
+        }
+    }
+
+    @Override
+    public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+        return accepting().cluster().query(keys, query);
+    }
+
+    @Override
+    public CompletableFuture<Roster.Slice> queryOnce(int key, RosterQuery<Roster.Slice> query) {
+        return accepting().cluster().queryOnce(key, query);
+    }
+
+    @Override
+    public Reply awaitReply(Function<Message.Caller, Message> send, Duration timeout, CallerLimit.Wait wait) {
+        return accepting().replies().await(send, timeout, wait);
+    }
+
+    @Override
+    public LocatedWorker locate(WorkerSnapshot worker) {
+        return accepting().cluster().locate(worker);
+    }
+
+    @Override
+    public Set<Integer> keys() {
+        return accepting().cluster().keys();
+    }
+
+    @Override
+    public int key(String name) {
+        return opened().cluster().key(name);
+    }
+
+    @Override
+    public void requireOpen() {
+        var unused = accepting();
+    }
+
+    /** A stopped instance cannot measure the heaps. Its rows wait in the outbox until there is room. */
+    @Override
+    public void reserve(long bytes) {
+        Open parts = open;
+        if (parts != null && refusal == null) {
+            parts.context().heap().reserve(bytes, CurrentTurn.isPresent() ? HeapLimit.TURNS : HeapLimit.CALLS);
+        }
+    }
+
+    @Override
+    public void hold(long bytes) {
+        opened().context().heap().hold(bytes);
+    }
+
+    @Override
+    public KeyCheck checkKey(Message message, long keptSince) {
+        WorkerStore store = opened().context().store().orElse(null);
+        String name = message.name();
+        String key = Objects.requireNonNull(message.key());
+        try {
+            if (store == null || !store.keys().contains(kind.name(), name, key, workers.clock.millis())) {
                 return KeyCheck.notFound(keptSince);
             }
         } catch (StoreException e) {
@@ -193,7 +255,73 @@ public class KindClient<S> implements OutboxRelay.Kind {
                 keptSince);
     }
 
-    /** See {@link StateUpdater#edit}. */
+    @Override
+    public Optional<WorkerSnapshot> findStoredEnd(String name, long since) {
+        return opened().context()
+                .store()
+                .flatMap(store -> store.reader().findEnded(kind.name(), key(name), name, since));
+    }
+
+    @Override
+    public @Nullable OutboxWriter outbox() {
+        Open parts = open;
+        return parts == null ? null : parts.outbox();
+    }
+
+    @Override
+    public CallerLimit callerLimit() {
+        Open parts = open;
+        return parts == null ? CallerLimit.NONE : parts.callers();
+    }
+
+    @Override
+    public Optional<KindPause> pause() {
+        return Optional.ofNullable(pause);
+    }
+
+    @Override
+    public void pollWatches() {
+        opened().poller().start();
+    }
+
+    // ---- For the RunningKind
+
+    /** Refuses {@link Workers#call} during a pause of the kind. Null ends the pause. */
+    public void setPause(@Nullable KindPause pause) {
+        this.pause = pause;
+    }
+
+    /** Sends the replies of a roster to their callers, and forwards its follow-ups. Does not block. */
+    public void onEvents(int roster, RosterEvents events) {
+        Context context = opened().context();
+        context.acknowledgments().sendUnsaved(events.replies());
+        if (events.hasFollowUps()) {
+            context.followUps().wake(new RosterId(kind.name(), roster));
+        }
+    }
+
+    // ---- For the console
+
+    /** Returns a page of the living workers. {@code filter} is null for all workers. */
+    public WorkerPage page(PageRequest request, WorkerQuery.@Nullable Filter filter) {
+        WorkerQuery query = new WorkerQuery(request.search(), request.order(), request.descending(), null, filter);
+        return opened().pager().page(query, request.page(), request.size());
+    }
+
+    /** The latest ended worker of a name that no living worker has. */
+    public Optional<WorkerSnapshot> lastEnd(String name) {
+        return workers.lastEnd(name);
+    }
+
+    /** The bodies of these messages, as far as the store has them. */
+    public Map<UUID, byte[]> storedBodies(List<UUID> messages) {
+        return opened().context()
+                .store()
+                .map(store -> store.reader().findBodies(messages))
+                .orElse(Map.of());
+    }
+
+    /** Replaces a state by JSON, unless the worker has changed since the snapshot. */
     public CommandHandler.UpdateResult edit(WorkerSnapshot worker, byte[] json) {
         return workers.updater.edit(worker, json);
     }
@@ -203,25 +331,26 @@ public class KindClient<S> implements OutboxRelay.Kind {
         return kind.observer().stackTraces().find(FailureGroup.place(cause));
     }
 
-    /** Returns a page of the living workers. {@code filter} is null for all workers. */
-    public WorkerPage page(PageRequest request, WorkerQuery.@Nullable Filter filter) {
-        WorkerQuery query = new WorkerQuery(request.search(), request.order(), request.descending(), null, filter);
-        return Objects.requireNonNull(pager).page(query, request.page(), request.size());
+    /** The rosters, for callers that do not decode states. */
+    public RosterClient rosters() {
+        return this;
     }
+
+    // ---- For the relay of the outbox
 
     @Override
     public boolean isWritable() {
-        return Objects.requireNonNull(instances).gate().isOpen();
+        return opened().cluster().gate().isOpen();
     }
 
     @Override
     public long clusterTime() {
-        return Objects.requireNonNull(instances).clusterTime();
+        return opened().cluster().instances().clusterTime();
     }
 
     @Override
     public boolean allKnow(ProtocolFeature feature) {
-        return Objects.requireNonNull(instances).allKnow(feature);
+        return opened().cluster().instances().allKnow(feature);
     }
 
     @Override
@@ -230,8 +359,8 @@ public class KindClient<S> implements OutboxRelay.Kind {
     }
 
     @Override
-    public boolean reserve(long bytes) {
-        return Objects.requireNonNull(context).heap().reserveForOutbox(bytes);
+    public boolean reserveForRow(long bytes) {
+        return opened().context().heap().reserveForOutbox(bytes);
     }
 
     @Override

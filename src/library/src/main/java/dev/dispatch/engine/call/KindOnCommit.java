@@ -24,14 +24,8 @@ final class KindOnCommit<S> extends DeferredChanges<S> {
     private final AtomicBoolean hasWarnedOfCallback = new AtomicBoolean();
     private final AtomicBoolean warnsOfReactiveTransactions = new AtomicBoolean();
 
-    private volatile @Nullable OutboxWriter outbox;
-
     KindOnCommit(KindWorkers<S> workers) {
         super(workers);
-    }
-
-    void useOutbox(OutboxWriter writer) {
-        outbox = writer;
     }
 
     void expectReactiveTransactions() {
@@ -40,14 +34,14 @@ final class KindOnCommit<S> extends DeferredChanges<S> {
 
     /** Keeps a plain call from overtaking the {@link ListenerRows} of its worker. The call itself checks the name. */
     void awaitListeners(@Nullable String name) {
-        OutboxWriter writer = outbox;
+        OutboxWriter writer = workers.rosters.outbox();
         if (writer != null && !writer.listenerRows().isEmpty() && name != null) {
             writer.listenerRows().await(List.of(WorkerName.withSpaces(name)));
         }
     }
 
     void awaitAllListeners() {
-        OutboxWriter writer = outbox;
+        OutboxWriter writer = workers.rosters.outbox();
         if (writer != null) {
             writer.listenerRows().awaitAll();
         }
@@ -60,7 +54,7 @@ final class KindOnCommit<S> extends DeferredChanges<S> {
         if (isFollowed || row.operation() == Operation.SEND) { // the other plain calls reserve for themselves
             reserveWorker(row);
         }
-        OutboxWriter writer = outbox;
+        OutboxWriter writer = workers.rosters.outbox();
         if (isFollowed && writer != null && writer.add(row)) {
             return;
         }

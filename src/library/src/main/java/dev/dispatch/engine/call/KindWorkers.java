@@ -1,116 +1,116 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.cluster.KindPause;
+import dev.dispatch.engine.cluster.protocol.HeapRegions;
+import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
+import dev.dispatch.engine.model.MessageIntake.SendResult;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.Rejections;
+import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.store.outbox.CurrentTransaction;
+import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.engine.turn.pool.CallerLimit;
-import dev.dispatch.grid.registry.RosterClient;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.Tombstone;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.Ended;
+import dev.dispatch.worker.InsufficientMemoryException;
+import dev.dispatch.worker.MailboxFullException;
+import dev.dispatch.worker.MessageFailedException;
 import dev.dispatch.worker.OnCommit;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.WorkerWatch;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The implementation of {@link Workers} for one kind. It passes each call to the class that does that job. Thread-safe.
+ * The implementation of {@link Workers} for one kind. Thread-safe.
  *
- * <p>With a store, a change then goes through {@code DurableClient} and {@code CommandDelivery} to
- * {@code DurableCommand}, which runs at the owner.
+ * <p>The name of a worker decides which roster holds it, and any instance of the cluster may own that roster. So each
+ * method that changes a worker encodes its arguments, builds a command, and passes the command to
+ * {@link KindConnection#change}. In an application, that method retries until the owner has run the command and the
+ * backups have it. With a store, it also waits until the {@code CommitLoop} of the owner has saved the change. A
+ * retried command keeps its id, by which the roster deduplicates it. At the owner, {@link CommandHandler} applies the
+ * command by the rules of {@code WorkerLifecycle}.
+ *
+ * <p>No method here runs a turn. A command only makes a turn or a message due, and the {@code TurnLoop} of the owner
+ * runs it.
  */
 public class KindWorkers<S> implements Workers<S> {
 
-    private final RollbackWarnings rollbacks;
+    /**
+     * A large batch of new workers is sent in chunks of this size, some 20,000 small workers. More would delay turns.
+     */
+    private static final int CHUNK_BYTES = 5_000_000;
+
+    private static final int LOGGED_UNREADABLE = 10;
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     protected final Watches watches;
-    final RosterClient rosters;
+    final KindConnection<S> rosters;
     final InstantSource clock;
-    final WorkerReader<S> reader;
     final WorkerEncoder<S> encoder;
-    final WorkerEnlister<S> enlister;
     final StateUpdater<S> updater;
-    final MessageSender<S> sender;
     final KindOnCommit<S> onCommit;
 
-    /** Set when the engine starts, which finds the connection pools. */
-    final AtomicReference<CallerLimit> callers = new AtomicReference<>(CallerLimit.NONE);
-
-    /** Null while the kind runs. */
-    volatile @Nullable KindPause pause;
+    private final WorkerKind<S> kind;
+    private final RollbackWarnings rollbacks;
+    private final FailureLog fullMailboxes;
 
     @SuppressWarnings("this-escape") // KindOnCommit only stores the reference
-    public KindWorkers(
-            WorkerKind<S> kind,
-            RosterClient rosters,
-            ReplySource replies,
-            KeyChecker keys,
-            StoredEnds ends,
-            InstantSource clock) {
+    public KindWorkers(KindConnection<S> rosters, InstantSource clock) {
+        this.kind = rosters.kind();
         this.rosters = rosters;
         this.clock = clock;
-        this.rollbacks = new RollbackWarnings(kind.name());
-        this.reader = new WorkerReader<>(kind, rosters, ends, clock);
         this.encoder = new WorkerEncoder<>(kind);
-        this.enlister = new WorkerEnlister<>(encoder, rosters, clock);
-        this.updater = new StateUpdater<>(encoder, reader, enlister, rosters, callers::get, clock);
-        this.watches = new Watches(kind.name(), rosters);
-        FailureLog fullMailboxes = new FailureLog(
+        this.updater = new StateUpdater<>(encoder, rosters, clock);
+        this.onCommit = new KindOnCommit<>(this);
+        this.watches = new Watches(kind.name(), rosters, rosters::pollWatches);
+        this.rollbacks = new RollbackWarnings(kind.name());
+        this.fullMailboxes = new FailureLog(
                 kind.name(),
                 "The mailbox of",
                 "More messages to " + kind.name() + " find a full mailbox",
                 () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()));
-        this.sender = new MessageSender<>(encoder, rosters, replies, keys, callers::get, fullMailboxes, clock);
-        this.onCommit = new KindOnCommit<>(this);
     }
 
-    @Override
-    public OnCommit<S> onCommit() {
-        return onCommit;
-    }
-
-    @Override
-    public OnCommit<S> afterTurn(Turn turn) {
-        return new AfterTurn<>(this, turn);
-    }
-
-    @Override
-    public void send(String name, WorkerMessage<S> message) {
-        rollbacks.checkSend();
-        onCommit.awaitListeners(name);
-        sender.send(name, message);
-    }
-
-    @Override
-    public S call(String name, WorkerMessage<S> message) {
-        KindPause present = pause;
-        if (present != null) {
-            throw new WorkersUnavailableException(
-                    "The kind %s has been paused since %s, so the message is not sent; resume the kind in the console"
-                            .formatted(present.kind(), present.at()),
-                    null);
-        }
-        onCommit.awaitListeners(name);
-        return sender.call(name, message);
-    }
+    // ---- New workers
 
     @Override
     public boolean enlist(String name, S state) {
@@ -121,33 +121,243 @@ public class KindWorkers<S> implements Workers<S> {
     public long enlist(Map<String, S> states) {
         rollbacks.check("enlist");
         states.keySet().forEach(onCommit::awaitListeners);
-        return enlister.enlist(states);
+        return enlistInChunks(states);
     }
 
+    /**
+     * Enlists the workers whose names are free, and returns their number. Each new worker carries the deadline of its
+     * first turn, which its schedule gives for its state.
+     *
+     * <p>All workers are checked before any is enlisted. To bound the memory, only the first chunk stays encoded after
+     * that check, and the other workers are encoded again.
+     */
+    private long enlistInChunks(Map<String, S> states) {
+        long now = clock.millis();
+        String trace = kind.trace();
+        List<Map.Entry<String, S>> entries = new ArrayList<>(states.entrySet());
+        IntFunction<NewWorker> encode = index -> encoder.newWorker(
+                entries.get(index).getKey(),
+                entries.get(index).getValue(),
+                now,
+                (double) index / entries.size(),
+                trace);
+        List<NewWorker> firstChunk = new ArrayList<>();
+        List<String> names = new ArrayList<>();
+        long bytes = 0;
+        for (int index = 0; index < entries.size(); index++) {
+            NewWorker worker = encode.apply(index);
+            names.add(worker.name());
+            bytes += HeapRegions.bytesOf(worker);
+            if (bytes <= CHUNK_BYTES) {
+                firstChunk.add(worker);
+            }
+        }
+        long reserved = reserve(names, bytes);
+        long held = Math.max(0, reserved - CHUNK_BYTES); // for the chunks after the one that is being sent
+        rosters.hold(held);
+
+        long enlisted = 0;
+        List<NewWorker> chunk = new ArrayList<>();
+        long chunkBytes = 0;
+        try {
+            for (int index = 0; index < entries.size(); index++) {
+                NewWorker worker = index < firstChunk.size() ? firstChunk.get(index) : encode.apply(index);
+                chunk.add(worker);
+                chunkBytes += HeapRegions.bytesOf(worker);
+                if (chunkBytes >= CHUNK_BYTES || index == entries.size() - 1) {
+                    enlisted += enlistChunk(chunk);
+                    long released = Math.min(held, chunkBytes);
+                    rosters.hold(-released);
+                    held -= released;
+                    chunk.clear();
+                    chunkBytes = 0;
+                }
+            }
+        } finally {
+            rosters.hold(-held);
+        }
+        return enlisted;
+    }
+
+    /** Sends one command to each roster that gets new workers. */
+    private int enlistChunk(List<NewWorker> workers) {
+        Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
+        workers.stream()
+                .collect(Collectors.groupingBy(worker -> rosters.key(worker.name())))
+                .forEach((key, part) -> commands.put(
+                        key, new WorkerCommand.EnlistWorkers(UUID.randomUUID(), NewWorkers.of(part), clock.millis())));
+        return rosters.change(commands);
+    }
+
+    /** Throws an {@link InsufficientMemoryException} unless this worker fits into the heaps of the cluster. */
+    void reserve(NewWorker worker) {
+        reserve(List.of(worker.name()), HeapRegions.bytesOf(worker));
+    }
+
+    /**
+     * Returns the reserved bytes. If the memory does not suffice, only new names count, because an application may
+     * enlist all its workers at each start.
+     */
+    private long reserve(List<String> names, long bytes) {
+        try {
+            rosters.reserve(bytes);
+            return bytes;
+        } catch (InsufficientMemoryException e) {
+            long newNames = (long) names.size()
+                    - rosters.count(WorkerSelection.named(names)).workers();
+            long newBytes = bytes / names.size() * newNames;
+            rosters.reserve(newBytes);
+            return newBytes;
+        }
+    }
+
+    // ---- Messages
+
+    /** Returns when the message is safe in the mailbox. The worker receives it later. */
     @Override
-    public Optional<Status<S>> find(String name) {
+    public void send(String name, WorkerMessage<S> message) {
+        rollbacks.checkSend();
         onCommit.awaitListeners(name);
-        return reader.find(name);
+        deliver(encoder.newMessage(name, message, clock.millis(), null));
     }
 
+    /**
+     * Sends a message that names this caller, and waits for the reply. The owner pushes the reply when the worker has
+     * received the message; with a store, it does so after the save of the new state. If the push gets lost, the
+     * {@link ReplyWaiter} asks the roster.
+     */
     @Override
-    public WorkerWatch watch(String name, Consumer<? super Optional<Status<S>>> listener) {
-        Objects.requireNonNull(listener, "The listener is null");
-        return watches.add(WorkerName.withSpaces(name), worker -> reader.report(worker, listener, watches.problems));
-    }
-
-    @Override
-    public Optional<Ended<S>> findEnded(String name) {
+    public S call(String name, WorkerMessage<S> message) {
+        requireNotPaused();
         onCommit.awaitListeners(name);
-        return reader.findEnded(name);
+        requireFreeToWait();
+        Reply reply;
+        try (CallerLimit.Wait wait = rosters.callerLimit().begin()) {
+            reply = rosters.awaitReply(
+                    caller -> {
+                        Message encoded = encoder.newMessage(name, message, clock.millis(), caller);
+                        wait.admitMessage(encoded.key() != null);
+                        deliver(encoded);
+                        return encoded;
+                    },
+                    kind.settings().timeout().plus(StateUpdater.EXTRA_WAIT),
+                    wait);
+        }
+        byte[] state = reply.state();
+        if (state == null) {
+            throw new MessageFailedException(reply.failure(), Rejections.reasonOf(reply.failure()));
+        }
+        try {
+            return kind.codec().read(state).state();
+        } catch (IllegalStateException e) {
+            throw new UnreadableStateException(kind.name(), reply.name(), e);
+        }
     }
 
-    @Override
-    public Stream<Status<S>> stream() {
-        onCommit.awaitAllListeners();
-        return reader.stream();
+    private void requireNotPaused() {
+        rosters.pause().ifPresent(pause -> {
+            throw new WorkersUnavailableException(
+                    "The kind %s has been paused since %s, so the message is not sent; resume the kind in the console"
+                            .formatted(pause.kind(), pause.at()),
+                    null);
+        });
     }
 
+    private void requireFreeToWait() {
+        if (CurrentTurn.isPresent()) {
+            throw new IllegalStateException(
+                    "call of %s is not allowed in a turn, because two workers could wait for each other; use afterTurn(turn).send"
+                            .formatted(kind.name()));
+        }
+        if (CurrentTransaction.isWriting()) {
+            throw new IllegalStateException(
+                    "call of %s is not allowed in the transaction %s, because the worker could wait for its locks; use onCommit().send"
+                            .formatted(kind.name(), CurrentTransaction.name()));
+        }
+    }
+
+    /**
+     * Puts a message into the mailbox of its worker. Most workers exist, so one command is usually enough. If the
+     * roster has no such worker, the message may be a repeat for a worker that has ended, which only the store knows.
+     * Otherwise the message creates the worker with the state from {@code Receiver.initial}.
+     */
+    private void deliver(Message message) {
+        rosters.reserve(HeapRegions.bytesOf(message));
+        KeyCheck key =
+                KeyCheck.notFound(clock.millis() - kind.settings().keepEnded().toMillis());
+        SendResult result = offer(message, null, key);
+        WorkersUnavailableException failedCheck = null;
+        if (result == SendResult.NO_WORKER && message.key() != null) {
+            try {
+                key = rosters.checkKey(message, key.keptSince());
+            } catch (WorkersUnavailableException e) {
+                failedCheck = e;
+                key = deferCheck(message, e);
+            }
+            result = key.isStored() ? offer(message, null, key) : result;
+        }
+        if (result == SendResult.NO_WORKER) {
+            NewWorker initial = encoder.initialWorker(message.name(), clock.millis());
+            if (initial == null && failedCheck != null) {
+                throw failedCheck; // only the store can tell a repeat from a message for an unknown name
+            }
+            if (initial == null) {
+                throw new NoSuchElementException(
+                        "There is no worker '%s' in %s; enlist it first, or let Receiver.initial return its state"
+                                .formatted(message.name(), kind.name()));
+            }
+            rosters.reserve(HeapRegions.bytesOf(initial));
+            result = offer(message, initial, key);
+        }
+        if (result == SendResult.FULL) {
+            warnOfFullMailbox(message.name());
+            throw new MailboxFullException("The mailbox of '%s' is full; dispatch.workers.%s.max-messages allows %d"
+                    .formatted(message.name(), kind.name(), kind.settings().maxMessages()));
+        }
+    }
+
+    private SendResult offer(Message message, @Nullable NewWorker initial, KeyCheck key) {
+        int limit = kind.settings().maxMessages();
+        MessageCommand send = new MessageCommand.Send(UUID.randomUUID(), message, initial, key, limit, clock.millis());
+        return SendResult.values()[rosters.change(message.name(), send)];
+    }
+
+    /** Delivers a message whose sender has committed, and so cannot be refused. The sender has reserved the memory. */
+    void forward(Message message, @Nullable NewWorker initial) {
+        KeyCheck key = KeyCheck.NONE;
+        if (message.key() != null) {
+            if (offer(message, null, key) == SendResult.ACCEPTED) {
+                return;
+            }
+            try {
+                key = rosters.checkKey(message, 0);
+            } catch (WorkersUnavailableException e) {
+                key = deferCheck(message, e);
+            }
+        }
+        rosters.change(message.name(), new MessageCommand.Forward(message, initial, key, clock.millis()));
+    }
+
+    /** The roster keeps a message whose key could not be checked, and creates its worker once the store answers. */
+    private static KeyCheck deferCheck(Message message, WorkersUnavailableException reason) {
+        log.debug("Cannot check the key of a message for {} now", message.name(), reason);
+        return KeyCheck.FAILED;
+    }
+
+    /**
+     * The exception alone can go unnoticed. For example, the listener of a broker skips a record that keeps failing.
+     */
+    private void warnOfFullMailbox(String name) {
+        fullMailboxes.log(
+                name,
+                "is full, so send and call throw MailboxFullException; check whether the worker is paused, failing or"
+                        + " slow. Use onCommit().send, which waits for room, or raise dispatch.workers." + kind.name()
+                        + ".max-messages (now " + kind.settings().maxMessages() + ")");
+    }
+
+    // ---- Changes of a living worker
+
+    /** Reads the state, and replaces it by a compare-and-set between two turns. */
     @Override
     public S update(String name, UnaryOperator<S> change) {
         rollbacks.check("update");
@@ -160,25 +370,25 @@ public class KindWorkers<S> implements Workers<S> {
         byte[] json = encoder.encode(name, state);
         rollbacks.check("put");
         onCommit.awaitListeners(name);
-        updater.put(name, state, json);
+        updater.put(name, state, json, () -> enlistInChunks(Map.of(name, state)) > 0);
     }
 
     @Override
     public boolean run(String name) {
         rollbacks.check("run");
-        return steer(name, CommandHandler.Control.RUN);
+        return control(name, CommandHandler.Control.RUN);
     }
 
     @Override
     public boolean pause(String name) {
         rollbacks.check("pause");
-        return steer(name, CommandHandler.Control.PAUSE);
+        return control(name, CommandHandler.Control.PAUSE);
     }
 
     @Override
     public boolean resume(String name) {
         rollbacks.check("resume");
-        return steer(name, CommandHandler.Control.RESUME);
+        return control(name, CommandHandler.Control.RESUME);
     }
 
     @Override
@@ -188,15 +398,110 @@ public class KindWorkers<S> implements Workers<S> {
         return rosters.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0;
     }
 
-    private boolean steer(String name, CommandHandler.Control steering) {
+    private boolean control(String name, CommandHandler.Control control) {
         onCommit.awaitListeners(name);
         return rosters.change(
                         named(name),
-                        part -> new WorkerCommand.ControlWorkers(UUID.randomUUID(), part, steering, clock.millis()))
+                        part -> new WorkerCommand.ControlWorkers(UUID.randomUUID(), part, control, clock.millis()))
                 > 0;
     }
 
     private static WorkerSelection named(String name) {
         return WorkerSelection.named(List.of(WorkerName.withSpaces(name)));
+    }
+
+    // ---- Changes that belong to a commit
+
+    /** These changes become rows of the outbox in the caller's transaction. The owner applies them after the commit. */
+    @Override
+    public OnCommit<S> onCommit() {
+        return onCommit;
+    }
+
+    /** These changes become part of the turn's result, and are applied only if the roster accepts that result. */
+    @Override
+    public OnCommit<S> afterTurn(Turn turn) {
+        return new DeferredChanges.AfterTurn<>(this, turn);
+    }
+
+    // ---- Reads. They ask the owner of the roster, which has the latest state, and not the store
+
+    @Override
+    public Optional<Status<S>> find(String name) {
+        onCommit.awaitListeners(name);
+        return status(rosters.lookUp(WorkerName.withSpaces(name)).worker());
+    }
+
+    @Override
+    public Stream<Status<S>> stream() {
+        onCommit.awaitAllListeners();
+        AtomicLong unreadable = new AtomicLong();
+        return rosters.workers().flatMap(worker -> {
+            try {
+                return status(worker).stream();
+            } catch (UnreadableStateException e) {
+                logSkipped(e, unreadable.incrementAndGet());
+                return Stream.empty();
+            }
+        });
+    }
+
+    private void logSkipped(UnreadableStateException failure, long count) {
+        if (count <= LOGGED_UNREADABLE) {
+            log.warn("A stream skips {}; Workers.put replaces the state", failure.getMessage());
+        } else if (count == LOGGED_UNREADABLE + 1) {
+            log.warn("A stream skips more workers of {} whose states cannot be read; they are not logged", kind.name());
+        }
+    }
+
+    @Override
+    public WorkerWatch watch(String name, Consumer<? super Optional<Status<S>>> listener) {
+        Objects.requireNonNull(listener, "The listener is null");
+        return watches.add(WorkerName.withSpaces(name), this::status, listener);
+    }
+
+    private Optional<Status<S>> status(@Nullable WorkerSnapshot found) {
+        return Optional.ofNullable(found).map(rosters::locate).map(located -> {
+            WorkerSnapshot worker = located.worker();
+            WorkerEntry entry = WorkerEntry.of(worker);
+            return new Status<>(
+                    worker.name(),
+                    kind.read(worker).state(),
+                    located.instance(),
+                    worker.nextTurnAt() == Roster.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
+                    entry.paused(),
+                    Watches.lastFailure(entry));
+        });
+    }
+
+    @Override
+    public Optional<Ended<S>> findEnded(String name) {
+        onCommit.awaitListeners(name);
+        String normalized = WorkerName.withSpaces(name);
+        if (rosters.lookUp(normalized).worker() != null) {
+            return Optional.empty();
+        }
+        // A full save ends the rows of missing workers. It knows neither their cause nor their last state
+        return lastEnd(normalized).filter(end -> end.cause() != null).map(this::ended);
+    }
+
+    /** Finds the end of a worker that is absent. Asks the roster first, because ends move from there to the store. */
+    Optional<WorkerSnapshot> lastEnd(String name) {
+        long since = clock.millis() - kind.settings().keepEnded().toMillis();
+        return rosters.query(Set.of(rosters.key(name)), new WorkerCommand.FindRecentlyEnded(name)).values().stream()
+                .flatMap(slice -> slice.workers().stream())
+                .filter(ended -> ended.name().equals(name) && ended.endedAt() >= since)
+                .reduce((earlier, later) -> later)
+                .or(() -> rosters.findStoredEnd(name, since));
+    }
+
+    private Ended<S> ended(WorkerSnapshot worker) {
+        WorkerEntry.Failure failure = WorkerEntry.of(worker).failure();
+        return new Ended<>(
+                worker.name(),
+                kind.read(worker).state(),
+                Instant.ofEpochMilli(worker.endedAt()),
+                worker.cause() != Tombstone.Cause.FALLEN,
+                failure == null ? null : failure.message());
     }
 }

@@ -35,13 +35,12 @@ public record ReplyWaiter(
         ReplicatingClient client,
         Acknowledgments acknowledgments,
         InstantSource clock,
-        Supplier<CompletableFuture<Acknowledgment>> futures)
-        implements ReplySource {
+        Supplier<CompletableFuture<Acknowledgment>> futures) {
 
     /** Well below the time for which a roster keeps a reply. */
     private static final long POLL_MILLIS = 300;
 
-    @Override
+    /** Implements {@link KindConnection#awaitReply}. */
     public Reply await(Function<Message.Caller, Message> send, Duration timeout, CallerLimit.Wait wait) {
         CompletableFuture<Acknowledgment> push = futures.get();
         long ticket = acknowledgments.expect(push);
@@ -69,10 +68,10 @@ public record ReplyWaiter(
             }
             Optional<String> deadlock = wait.findDeadlock();
             if (deadlock.isPresent()) {
-                throw ReplySource.noReply(message, deadlock.get(), null);
+                throw noReply(message, deadlock.get(), null);
             }
         } while (Duration.ofNanos(client.nanoTime().getAsLong() - start).compareTo(timeout) < 0);
-        throw ReplySource.noReply(message, "the call has timed out after %d s".formatted(timeout.toSeconds()), null);
+        throw noReply(message, "the call has timed out after %d s".formatted(timeout.toSeconds()), null);
     }
 
     private static @Nullable Acknowledgment awaitBriefly(Message message, CompletableFuture<Acknowledgment> push) {
@@ -84,7 +83,7 @@ public record ReplyWaiter(
             throw new IllegalStateException("An acknowledgment has failed", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw ReplySource.noReply(message, "the caller was interrupted", e);
+            throw noReply(message, "the caller was interrupted", e);
         }
     }
 
@@ -96,16 +95,16 @@ public record ReplyWaiter(
             progress = rosters.query(Set.of(key), new MessageCommand.FindReply(message.name(), message.id()))
                     .get(key);
         } catch (WorkersUnavailableException e) {
-            throw ReplySource.noReply(message, "this instance is stopping, or cannot reach the worker", e);
+            throw noReply(message, "this instance is stopping, or cannot reach the worker", e);
         }
         if (progress != null && progress.reply() != null) {
             return progress.reply();
         }
         if (progress == null || !progress.isWaiting()) {
-            throw ReplySource.noReply(message, "the cluster has lost track of the call, such as in a failover", null);
+            throw noReply(message, "the cluster has lost track of the call, such as in a failover", null);
         }
         if (progress.isPaused()) {
-            throw ReplySource.noReply(message, "the worker is paused", null);
+            throw noReply(message, "the worker is paused", null);
         }
         return null;
     }
@@ -120,7 +119,15 @@ public record ReplyWaiter(
         } catch (WorkersUnavailableException e) {
             // The claim may have removed the dead letter, so the caller must learn of a failure
             String outcome = reply.isFailure() ? "failure (" + reply.failure() + ")" : "success";
-            throw ReplySource.noReply(message, "the cluster or its store cannot confirm the " + outcome, e);
+            throw noReply(message, "the cluster or its store cannot confirm the " + outcome, e);
         }
+    }
+
+    /** The exception for a message that was sent, but has no confirmed reply. */
+    public static WorkersUnavailableException noReply(Message message, String reason, @Nullable Throwable cause) {
+        return new WorkersUnavailableException(
+                "No reply of '%s' to %s: %s; the message may still be handled"
+                        .formatted(message.name(), message.type(), reason),
+                cause);
     }
 }

@@ -10,19 +10,18 @@ import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.pool.CallerLimit;
-import dev.dispatch.grid.registry.RosterClient;
+import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -46,31 +45,18 @@ final class StateUpdater<S> {
     final UpdateCommands<S> commands;
     private final WorkerKind<S> kind;
     private final WorkerEncoder<S> encoder;
-    private final WorkerReader<S> reader;
-    private final WorkerEnlister<S> enlister;
-    private final RosterClient rosters;
+    private final KindConnection<S> rosters;
     private final InstantSource clock;
-    private final Supplier<CallerLimit> callers;
 
-    StateUpdater(
-            WorkerEncoder<S> encoder,
-            WorkerReader<S> reader,
-            WorkerEnlister<S> enlister,
-            RosterClient rosters,
-            Supplier<CallerLimit> callers,
-            InstantSource clock) {
+    StateUpdater(WorkerEncoder<S> encoder, KindConnection<S> rosters, InstantSource clock) {
         this.encoder = encoder;
-        this.reader = reader;
-        this.enlister = enlister;
         this.rosters = rosters;
-        this.callers = callers;
         this.clock = clock;
         this.kind = encoder.kind();
         this.commands = new UpdateCommands<>(kind, clock);
     }
 
     S update(String name, UnaryOperator<S> change) {
-
         AtomicReference<S> after = new AtomicReference<>();
         betweenTurns(name, worker -> {
             if (worker == null) {
@@ -87,12 +73,11 @@ final class StateUpdater<S> {
         return Objects.requireNonNull(after.get());
     }
 
-    void put(String name, S state, byte[] json) {
+    /** {@code enlist} runs if there is no such worker, and returns false if another caller has just enlisted one. */
+    void put(String name, S state, byte[] json, BooleanSupplier enlist) {
         betweenTurns(name, worker -> {
             if (worker == null) {
-                return enlister.enlist(Map.of(name, state)) > 0
-                        ? CommandHandler.UpdateResult.MADE
-                        : CommandHandler.UpdateResult.OUTDATED;
+                return enlist.getAsBoolean() ? CommandHandler.UpdateResult.MADE : CommandHandler.UpdateResult.OUTDATED;
             }
             return replace(worker, commands.deadline(worker), state, json);
         });
@@ -112,7 +97,7 @@ final class StateUpdater<S> {
 
     /** Throws if a {@code put} from this thread would fail because both this thread and the worker are in a turn. */
     void requireReplaceable(String name) {
-        WorkerSnapshot worker = CurrentTurn.isPresent() ? reader.snapshot(name) : null;
+        WorkerSnapshot worker = CurrentTurn.isPresent() ? snapshot(name) : null;
         if (worker != null && WorkerEntry.of(worker).attempt() != null) {
             throw busyInTurn(name);
         }
@@ -124,6 +109,10 @@ final class StateUpdater<S> {
         return CommandHandler.UpdateResult.values()[rosters.change(worker.name(), update)];
     }
 
+    private @Nullable WorkerSnapshot snapshot(String name) {
+        return rosters.lookUp(WorkerName.withSpaces(name)).worker();
+    }
+
     private static IllegalStateException busyInTurn(String name) {
         return new IllegalStateException(
                 "%s takes a turn, and cannot be updated from within a turn: the two could wait for each other"
@@ -133,7 +122,7 @@ final class StateUpdater<S> {
     /** Reads a worker and tries a change, until the change is made. The worker is null if there is none. */
     private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, CommandHandler.UpdateResult> change) {
         // A turn never waits for a busy worker, and a look at its connections would count as its first use of a pool
-        CallerLimit limit = CurrentTurn.isPresent() ? CallerLimit.NONE : callers.get();
+        CallerLimit limit = CurrentTurn.isPresent() ? CallerLimit.NONE : rosters.callerLimit();
         try (CallerLimit.Wait wait = limit.begin()) {
             retryUntilMade(name, change, wait);
         }
@@ -165,17 +154,17 @@ final class StateUpdater<S> {
     /** Retries a conflict without backoff, because a conflict means that another change has completed. */
     private CommandHandler.UpdateResult attempt(
             String name, Function<@Nullable WorkerSnapshot, CommandHandler.UpdateResult> change) {
-        WorkerSnapshot worker = reader.snapshot(name);
+        WorkerSnapshot worker = snapshot(name);
         if (worker != null && WorkerEntry.of(worker).holds().update() > clock.millis()) {
             // Yield to a remote caller that has lost a conflict. It would always lose against local ones
             LockSupport.parkNanos(YIELD_NANOS);
-            worker = reader.snapshot(name);
+            worker = snapshot(name);
         }
         CommandHandler.UpdateResult result = change.apply(worker);
         for (int retries = 0;
                 result == CommandHandler.UpdateResult.OUTDATED && retries < IMMEDIATE_RETRIES;
                 retries++) {
-            result = change.apply(reader.snapshot(name));
+            result = change.apply(snapshot(name));
         }
         return result;
     }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Reads the watched workers of one kind in rounds. Their owners keep no subscription, so a fault can only delay a
  * watch. All rosters are read at once, each page by page, and a slow one skips rounds. One thread uses all fields.
  */
-final class WatchPoller {
+public final class WatchPoller {
     private static final long MIN_PERIOD_MILLIS = 100;
 
     /** The cost of reading a worker is the size of its state in bytes, plus this. */
@@ -51,7 +51,7 @@ final class WatchPoller {
     private final Map<String, Integer> costs = new HashMap<>();
     private Map<String, List<Watch>> byName = Map.of();
 
-    WatchPoller(String kind, Watches watches, ReplicatingClient client) {
+    public WatchPoller(String kind, Watches watches, ReplicatingClient client) {
         this.watches = watches;
         this.client = client;
         this.poller = threads("watch-poller-" + kind, 1);
@@ -78,7 +78,7 @@ final class WatchPoller {
     }
 
     /** Begins the rounds, unless they are running. They end after the last watch. Any thread may call this method. */
-    void start() {
+    public void start() {
         poller.execute(() -> {
             if (byName.isEmpty()) {
                 beginRound();

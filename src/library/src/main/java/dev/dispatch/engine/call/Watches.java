@@ -5,6 +5,7 @@ import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.WorkerWatch;
 import java.util.Arrays;
 import java.util.Collections;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The open watches of one kind at this instance. A {@link WatchPoller} or a test's clock feeds them. Thread-safe. */
@@ -67,19 +69,43 @@ public final class Watches {
 
     private final RosterClient rosters;
     private final Set<Watch> open = Collections.synchronizedSet(new LinkedHashSet<>());
-    final FailureLog problems;
-    volatile Runnable onAdd = () -> {};
+    private final Runnable onAdd;
+    private final FailureLog problems;
 
-    Watches(String kind, RosterClient rosters) {
+    /** {@code onAdd} runs after each new watch. */
+    public Watches(String kind, RosterClient rosters, Runnable onAdd) {
         this.rosters = rosters;
+        this.onAdd = onAdd;
         this.problems = new FailureLog(kind, "A watch of", "More watches of " + kind + " fail", System::nanoTime);
     }
 
     /** All that counts as a change. It has a hash instead of the state, so that a watch keeps no state in the heap. */
     static List<?> digest(@Nullable WorkerSnapshot worker) {
         return worker != null && worker.state() instanceof WorkerEntry entry
-                ? Arrays.asList(UUID.nameUUIDFromBytes(entry.state()), entry.paused(), WorkerReader.lastFailure(entry))
+                ? Arrays.asList(UUID.nameUUIDFromBytes(entry.state()), entry.paused(), lastFailure(entry))
                 : List.of();
+    }
+
+    /** The message of the last failure, as a {@code Status} shows it; null unless the worker is failing. */
+    public static @Nullable String lastFailure(WorkerEntry entry) {
+        return entry.failure() == null || !entry.isFailing()
+                ? null
+                : entry.failure().message();
+    }
+
+    /** The listener gets what {@code decoder} makes of each new value. It skips a state that cannot be read. */
+    public <T> WorkerWatch add(
+            String name, Function<@Nullable WorkerSnapshot, T> decoder, Consumer<? super T> listener) {
+        return add(name, worker -> {
+            T decoded;
+            try {
+                decoded = decoder.apply(worker);
+            } catch (UnreadableStateException e) {
+                problems.log(e.name(), "skips a state that cannot be read: " + e.getMessage());
+                return;
+            }
+            listener.accept(decoded);
+        });
     }
 
     synchronized WorkerWatch add(String name, Consumer<@Nullable WorkerSnapshot> listener) {
@@ -94,7 +120,7 @@ public final class Watches {
         return List.copyOf(open);
     }
 
-    synchronized void closeAll() {
+    public synchronized void closeAll() {
         open.clear();
     }
 

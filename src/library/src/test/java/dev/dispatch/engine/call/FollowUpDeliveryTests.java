@@ -13,7 +13,6 @@ import dev.dispatch.engine.call.testkit.ManualRoster;
 import dev.dispatch.engine.cluster.protocol.FollowUpCommand;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Turn;
@@ -44,13 +43,10 @@ class FollowUpDeliveryTests {
     private final ManualClock clock = new ManualClock(Instant.EPOCH);
     private final ManualRoster<Integer> target =
             ManualRoster.of(new Counter(), Integer.class, clock, JsonMapper.shared());
-    private final Workers<Integer> counters =
-            new KindWorkers<>(target.kind(), target, target, KeyChecker.WITHOUT_STORE, target, clock::now);
-    private final RosterClient source = mock();
-    private final FollowUpDelivery delivery = new FollowUpDelivery(
-            kind -> new FollowUpDelivery.Kind(
-                    target.kind(), kind.equals(SOURCE.kind()) ? source : target, KeyChecker.WITHOUT_STORE),
-            clock::now);
+    private final Workers<Integer> counters = new KindWorkers<>(target, clock::now);
+    private final KindConnection<?> source = mock();
+    private final FollowUpDelivery delivery =
+            new FollowUpDelivery(kind -> kind.equals(SOURCE.kind()) ? source : target, clock::now);
 
     FollowUpDeliveryTests() {
         counters.enlist("Ada", 0);

@@ -57,7 +57,8 @@ class WatchPollerTests {
     private final String kind = UUID.randomUUID().toString();
     private final ReplicatingClient client = mock();
     private final Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE);
-    private final Watches watches = new Watches(kind, client);
+    private final Watches watches = new Watches(kind, client, () -> this.poller.start());
+    private final WatchPoller poller = new WatchPoller(kind, watches, client);
     private final Map<String, Integer> sizes = new ConcurrentHashMap<>();
     private final Map<Integer, CompletableFuture<Boolean>> owners = new ConcurrentHashMap<>();
     private final List<Read> reads = new CopyOnWriteArrayList<>();
@@ -69,7 +70,6 @@ class WatchPollerTests {
         when(client.gate()).thenReturn(gate);
         when(client.key(any())).then(call -> (int) call.<String>getArgument(0).charAt(0));
         when(client.queryOnce(anyInt(), any())).then(call -> read(call.getArgument(0), call.getArgument(1)));
-        watches.onAdd = new WatchPoller(kind, watches, client)::start;
     }
 
     @AfterEach

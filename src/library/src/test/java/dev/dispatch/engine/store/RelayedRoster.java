@@ -171,7 +171,7 @@ final class RelayedRoster implements OutboxRelay.Kind {
     }
 
     @Override
-    public boolean reserve(long bytes) {
+    public boolean reserveForRow(long bytes) {
         return bytes == 0 || !isHeapFull;
     }
 

@@ -1,7 +1,6 @@
 package dev.dispatch.engine.call.testkit;
 
 import dev.dispatch.engine.call.FollowUpDelivery;
-import dev.dispatch.engine.call.KeyChecker;
 import dev.dispatch.engine.call.Watches;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.turn.CurrentTurn;
@@ -41,11 +40,10 @@ public final class ManualClock {
         return rosters.isEmpty() ? "test" : "test-" + (rosters.size() + 1);
     }
 
-    private FollowUpDelivery.@Nullable Kind findKind(String name) {
+    private @Nullable ManualRoster<?> findKind(String name) {
         return rosters.stream()
                 .filter(roster -> roster.kind().name().equals(name))
                 .findAny()
-                .map(roster -> new FollowUpDelivery.Kind(roster.kind(), roster, KeyChecker.WITHOUT_STORE))
                 .orElse(null);
     }
 

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.call.testkit;
 
+import dev.dispatch.engine.call.KindConnection;
 import dev.dispatch.engine.call.ReceiverTypes;
-import dev.dispatch.engine.call.ReplySource;
-import dev.dispatch.engine.call.StoredEnds;
+import dev.dispatch.engine.call.ReplyWaiter;
 import dev.dispatch.engine.call.WorkerEventPublisher;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Message;
@@ -21,7 +21,6 @@ import dev.dispatch.engine.turn.RosterEventListener;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.Placement;
@@ -44,7 +43,7 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The single roster of a kind in a test, whose turns a {@link ManualClock} runs. */
-public final class ManualRoster<S> implements RosterClient, ReplySource, StoredEnds {
+public final class ManualRoster<S> implements KindConnection<S> {
     static final int KEY = 0;
     static final String INSTANCE = "Test";
 
@@ -100,6 +99,7 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
         return new ManualRoster<>(kind, clock, (any, key, events) -> {});
     }
 
+    @Override
     public WorkerKind<S> kind() {
         return kind;
     }
@@ -125,7 +125,7 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
     }
 
     @Override
-    public Optional<WorkerSnapshot> findEnded(String name, long since) {
+    public Optional<WorkerSnapshot> findStoredEnd(String name, long since) {
         return Optional.ofNullable(ends.get(name)).filter(ended -> ended.endedAt() >= since);
     }
 
@@ -191,12 +191,12 @@ public final class ManualRoster<S> implements RosterClient, ReplySource, StoredE
     }
 
     @Override
-    public Reply await(Function<Message.Caller, Message> send, Duration timeout, CallerLimit.Wait wait) {
+    public Reply awaitReply(Function<Message.Caller, Message> send, Duration timeout, CallerLimit.Wait wait) {
         Message message = send.apply(new Message.Caller(PROCESS, 0));
         clock.pass(Duration.ZERO);
         Reply reply = roster.mail().outcomes().findReply(message.id());
         if (reply == null) {
-            throw ReplySource.noReply(
+            throw ReplyWaiter.noReply(
                     message,
                     "the worker is paused or retries an earlier message, and the time of the test stands still",
                     null);

@@ -82,7 +82,7 @@ public final class OutboxRelay implements Relay {
         int maxMessages();
 
         /** Reserves memory for a row, and returns false if the heaps are full. */
-        boolean reserve(long bytes);
+        boolean reserveForRow(long bytes);
 
         /**
          * The command that gives a worker the state of a row. Null if this instance cannot compute the schedule; the

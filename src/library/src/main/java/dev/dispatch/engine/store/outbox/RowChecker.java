@@ -44,7 +44,7 @@ final class RowChecker {
         WorkerCommand.UpdateWorker replacement = replaced == null ? null : kind.replacement(replaced, row.worker());
         Verdict verdict = !isReadable(row) || (replaced != null && replacement == null)
                 ? Verdict.UNREADABLE
-                : kind.reserve(growth(row, replaced)) ? Verdict.READY : Verdict.NO_ROOM;
+                : kind.reserveForRow(growth(row, replaced)) ? Verdict.READY : Verdict.NO_ROOM;
         boolean waits = verdict == Verdict.UNREADABLE || (verdict == Verdict.NO_ROOM && !row.isTerminated());
         PendingRow sent = waits || replacement != null ? row.withoutContent() : row;
         return new ApplyOutbox.Change(sent, previous, verdict, waits ? null : replacement, key);

@@ -49,7 +49,7 @@ class OutboxRelayTests {
             return command == null ? Map.of() : Map.of(ROSTER, completedFuture(command.run(roster)));
         });
         OutboxRelay.Kind kind = mock();
-        when(kind.reserve(anyLong())).thenReturn(true);
+        when(kind.reserveForRow(anyLong())).thenReturn(true);
         when(kind.isWritable()).then(call -> isWritable);
         List<PendingRow> page = IntStream.rangeClosed(1, 3)
                 .mapToObj(id -> row("Ada", id, id < 3))
@@ -121,7 +121,7 @@ class OutboxRelayTests {
 
     private static OutboxRelay.Kind writableKind() {
         OutboxRelay.Kind writable = mock();
-        when(writable.reserve(anyLong())).thenReturn(true);
+        when(writable.reserveForRow(anyLong())).thenReturn(true);
         when(writable.isWritable()).thenReturn(true);
         return writable;
     }

@@ -138,7 +138,7 @@ class CommitLoopTests {
     @Test
     void rowIsSentAgainIfItsLateAnswerRefusesIt() {
         OutboxRelay.Kind kind = useRealRelay();
-        when(kind.reserve(anyLong())).thenReturn(false, true);
+        when(kind.reserveForRow(anyLong())).thenReturn(false, true);
         cluster.delayAnswersTo(ApplyOutbox.class);
         commitRow("Ada");
 
@@ -394,7 +394,7 @@ class CommitLoopTests {
     private OutboxRelay.Kind useRealRelay() {
         OutboxRelay.Kind kind = mock();
         when(kind.isWritable()).thenReturn(true);
-        when(kind.reserve(anyLong())).thenReturn(true);
+        when(kind.reserveForRow(anyLong())).thenReturn(true);
         loop = loop(table().relay(Map.of(ROSTER.kind(), kind), clock));
         review();
         return kind;

@@ -1,0 +1,69 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.cluster.KindPause;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.store.outbox.OutboxWriter;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.pool.CallerLimit;
+import dev.dispatch.grid.registry.RosterClient;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects {@link KindWorkers} to the place where the workers of its kind live. In an application, that is the cluster,
+ * through a {@link KindClient}. In a unit test, it is one roster in memory, without a store; the defaults are for that
+ * case.
+ */
+public interface KindConnection<S> extends RosterClient {
+
+    WorkerKind<S> kind();
+
+    /**
+     * Sends a message, and returns its reply once that is as safe as an acknowledged change.
+     *
+     * @param send sends a message with this caller, and returns the message
+     * @param wait ends the call early in a deadlock
+     * @throws WorkersUnavailableException if the outcome is unknown
+     */
+    Reply awaitReply(Function<Message.Caller, Message> send, Duration timeout, CallerLimit.Wait wait);
+
+    /**
+     * Asks the store whether it has the idempotency key of a message for an absent worker. The roster must be asked
+     * first, because keys move from there to the store.
+     *
+     * @throws WorkersUnavailableException if the store does not answer
+     */
+    default KeyCheck checkKey(Message message, long keptSince) {
+        return KeyCheck.notFound(keptSince);
+    }
+
+    /**
+     * Finds the latest worker of a name that its roster may have forgotten, if it has ended at or after {@code since}.
+     * Throws if the store does not answer.
+     */
+    Optional<WorkerSnapshot> findStoredEnd(String name, long since);
+
+    /** Null unless the store is the database of the application. */
+    default @Nullable OutboxWriter outbox() {
+        return null;
+    }
+
+    /** Keeps waiting callers from holding all connections of a pool. */
+    default CallerLimit callerLimit() {
+        return CallerLimit.NONE;
+    }
+
+    /** Empty while the kind runs. */
+    default Optional<KindPause> pause() {
+        return Optional.empty();
+    }
+
+    /** Begins to read the watched workers, unless that is under way. */
+    default void pollWatches() {}
+}
