@@ -9,8 +9,10 @@ import java.util.stream.IntStream;
 
 /** Reads from the logs of all centers how long after their deadlines turns have finished. */
 final class TurnDelays {
-    /** The settings with which a center logs these delays. */
-    static final Map<String, String> SETTINGS = Map.of("LOGGING_LEVEL_DEV_DISPATCH_CENTER_PATROL", "debug");
+    /** The settings with which a center logs these delays. The second is for builds with the former package. */
+    static final Map<String, String> SETTINGS = Map.of(
+            "LOGGING_LEVEL_DEV_DISPATCH_CENTER_SUPERHERO_PATROL", "debug",
+            "LOGGING_LEVEL_DEV_DISPATCH_CENTER_PATROL", "debug");
 
     private static final Pattern LINE = Pattern.compile("Finished turns up to (\\d+) ms after their deadline");
 

@@ -22,26 +22,26 @@ class ArchitectureTest {
     private static final List<String> BOTTOM_UP = List.of(
             "center.settings",
             "center.superhero",
-            "center.replay",
+            "center.superhero.roster",
             "center.cluster",
-            "center.registry",
+            "center.superhero.registry",
             "center.store",
-            "center.patrol",
+            "center.superhero.patrol",
             "center.feed",
-            "center.history",
+            "center.superhero.page.history",
             "center.web",
             "center.web.security",
             "center.web.api",
-            "center.web.console",
-            "center.live",
+            "center.superhero.page",
+            "center.superhero.page.live",
             "center.operations");
 
     /** What packages further up may not depend on, with the only packages that may. */
     private static final Map<String, Set<String>> HIDDEN = Map.of(
-            "center.patrol", Set.of("center.operations"),
-            "center.history", Set.of("center.web.console", "center.live", "center.operations"),
+            "center.superhero.patrol", Set.of("center.operations"),
+            "center.superhero.page.history", Set.of("center.superhero.page", "center.superhero.page.live", "center.operations"),
             "center.web.api", Set.of(),
-            "center.live", Set.of("center.operations"));
+            "center.superhero.page.live", Set.of("center.operations"));
 
     @ArchTest
     static void dependenciesPointOneWay(JavaClasses classes) {

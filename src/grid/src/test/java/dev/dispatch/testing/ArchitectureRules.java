@@ -40,7 +40,7 @@ public final class ArchitectureRules {
                     "dev.dispatch.engine.model.value",
                     "dev.dispatch.engine.model",
                     "dev.dispatch.center.superhero",
-                    "dev.dispatch.center.replay")
+                    "dev.dispatch.center.superhero.roster")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
@@ -52,7 +52,7 @@ public final class ArchitectureRules {
                     "dev.dispatch.engine.model.value",
                     "dev.dispatch.engine.model",
                     "dev.dispatch.center.superhero",
-                    "dev.dispatch.center.replay");
+                    "dev.dispatch.center.superhero.roster");
 
     @ArchTest
     static final ArchRule theDatabaseStaysInTheStore = noClasses()
@@ -87,9 +87,9 @@ public final class ArchitectureRules {
                     "dev.dispatch.engine.turn",
                     "dev.dispatch.engine.lifecycle",
                     "dev.dispatch.engine",
-                    "dev.dispatch.center.patrol",
+                    "dev.dispatch.center.superhero.patrol",
                     "dev.dispatch.center.feed",
-                    "dev.dispatch.center.history")
+                    "dev.dispatch.center.superhero.page.history")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("com.hazelcast..");
@@ -109,7 +109,8 @@ public final class ArchitectureRules {
                     "dev.dispatch.engine.console",
                     "dev.dispatch.engine.boot",
                     "dev.dispatch.center.web..",
-                    "dev.dispatch.center.live",
+                    "dev.dispatch.center.superhero.page",
+"dev.dispatch.center.superhero.page.live",
                     "dev.dispatch.center.operations")
             .should()
             .dependOnClassesThat()

@@ -3,7 +3,7 @@ package dev.dispatch.center.feed;
 import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.cluster.Takeover;
-import dev.dispatch.center.registry.HeroEvent;
+import dev.dispatch.center.superhero.registry.HeroEvent;
 import dev.dispatch.grid.cluster.Announcements;
 import dev.dispatch.grid.cluster.InstanceEvent;
 import dev.dispatch.grid.cluster.TaskFailures;

@@ -9,9 +9,9 @@ import static dev.dispatch.center.feed.FeedEvent.Type.REHOMED;
 
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.cluster.Takeover;
-import dev.dispatch.center.registry.HeroEvent;
-import dev.dispatch.center.registry.HeroEvent.Fallen.Fall;
-import dev.dispatch.center.superhero.CountFormat;
+import dev.dispatch.center.settings.CountFormat;
+import dev.dispatch.center.superhero.registry.HeroEvent;
+import dev.dispatch.center.superhero.registry.HeroEvent.Fallen.Fall;
 import dev.dispatch.grid.cluster.InstanceEvent;
 import dev.dispatch.grid.cluster.TaskFailures;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.dispatch.center.operations;
 
 import dev.dispatch.center.cluster.LocalCenter;
 import dev.dispatch.center.cluster.Takeover;
-import dev.dispatch.center.superhero.CountFormat;
+import dev.dispatch.center.settings.CountFormat;
 import dev.dispatch.grid.cluster.InstanceEvent.Left;
 import dev.dispatch.grid.cluster.InstanceEvent.Lost;
 import dev.dispatch.grid.cluster.InstanceEvent.ShutdownRequested;

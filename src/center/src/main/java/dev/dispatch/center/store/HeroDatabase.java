@@ -1,7 +1,7 @@
 package dev.dispatch.center.store;
 
-import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.center.superhero.roster.HeroRoster;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.Tombstone.Cause;
 import dev.dispatch.grid.roster.WorkerSnapshot;

@@ -2,7 +2,7 @@ package dev.dispatch.center.store;
 
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.partition.NoDataMemberInClusterException;
-import dev.dispatch.center.replay.UnsavedChanges;
+import dev.dispatch.center.superhero.roster.UnsavedChanges;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.store.StoreLoop;

@@ -1,6 +1,6 @@
 package dev.dispatch.center.web;
 
-import dev.dispatch.center.registry.PlannedTerminations;
+import dev.dispatch.center.superhero.registry.PlannedTerminations;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;

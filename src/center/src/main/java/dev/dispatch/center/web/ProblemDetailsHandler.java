@@ -1,6 +1,6 @@
 package dev.dispatch.center.web;
 
-import dev.dispatch.center.registry.NameTakenException;
+import dev.dispatch.center.superhero.registry.NameTakenException;
 import dev.dispatch.worker.InsufficientMemoryException;
 import dev.dispatch.worker.WorkersUnavailableException;
 import jakarta.servlet.http.HttpServletResponse;

@@ -1,6 +1,6 @@
 package dev.dispatch.registry.protocol;
 
-import dev.dispatch.center.registry.PlannedTermination;
+import dev.dispatch.center.superhero.registry.PlannedTermination;
 import dev.dispatch.grid.registry.RosterMergePolicy;
 
 /**

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.spring.context.SpringAware;
-import dev.dispatch.center.patrol.SharedClusterTest;
-import dev.dispatch.center.patrol.TestCenter;
+import dev.dispatch.center.superhero.patrol.SharedClusterTest;
+import dev.dispatch.center.superhero.patrol.TestCenter;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.InstanceEvent;
 import dev.dispatch.grid.roster.Placement;

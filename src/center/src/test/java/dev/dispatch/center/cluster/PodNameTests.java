@@ -2,7 +2,7 @@ package dev.dispatch.center.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.center.patrol.TestCluster;
+import dev.dispatch.center.superhero.patrol.TestCluster;
 import dev.dispatch.grid.member.HostName;
 import dev.dispatch.testing.Slow;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package dev.dispatch.center.feed;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.center.patrol.SharedClusterTest;
+import dev.dispatch.center.superhero.patrol.SharedClusterTest;
 import dev.dispatch.testing.Slow;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.partition.Partition;
-import dev.dispatch.center.patrol.SharedClusterTest;
-import dev.dispatch.center.patrol.TestCenter;
-import dev.dispatch.center.patrol.TestCluster;
-import dev.dispatch.center.registry.HeroEvent.Fallen;
-import dev.dispatch.center.registry.HeroEvent.Fallen.Fall;
+import dev.dispatch.center.superhero.patrol.SharedClusterTest;
+import dev.dispatch.center.superhero.patrol.TestCenter;
+import dev.dispatch.center.superhero.patrol.TestCluster;
+import dev.dispatch.center.superhero.registry.HeroEvent.Fallen;
+import dev.dispatch.center.superhero.registry.HeroEvent.Fallen.Fall;
 import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.Slow;
 import java.time.Duration;

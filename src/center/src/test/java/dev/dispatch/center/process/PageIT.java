@@ -3,7 +3,7 @@ package dev.dispatch.center.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.center.registry.PlannedTerminations;
+import dev.dispatch.center.superhero.registry.PlannedTerminations;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
 import dev.dispatch.testing.Nightly;

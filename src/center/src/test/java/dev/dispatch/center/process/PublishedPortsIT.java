@@ -2,7 +2,7 @@ package dev.dispatch.center.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.center.live.SlowNetwork;
+import dev.dispatch.center.superhero.page.live.SlowNetwork;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.NeedsBrowser;

@@ -1,9 +1,9 @@
 package dev.dispatch.center.simulation;
 
-import dev.dispatch.center.registry.PlannedTermination;
-import dev.dispatch.center.registry.SimulatedRegistry;
 import dev.dispatch.center.simulation.Schedule.Step;
 import dev.dispatch.center.simulation.Schedule.StoreSettings;
+import dev.dispatch.center.superhero.registry.PlannedTermination;
+import dev.dispatch.center.superhero.registry.SimulatedRegistry;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.worker.WorkersUnavailableException;

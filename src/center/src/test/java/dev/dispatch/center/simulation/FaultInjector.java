@@ -1,10 +1,10 @@
 package dev.dispatch.center.simulation;
 
-import dev.dispatch.center.registry.PlannedTermination.State;
-import dev.dispatch.center.replay.HeroRoster;
-import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.simulation.Operation.Beat;
 import dev.dispatch.center.simulation.Operation.Merge;
+import dev.dispatch.center.superhero.registry.PlannedTermination.State;
+import dev.dispatch.center.superhero.roster.HeroRoster;
+import dev.dispatch.center.superhero.roster.TurnReport;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.RosterSnapshot;
 import dev.dispatch.grid.roster.RosterSnapshot.TombstoneColumns;

@@ -1,11 +1,11 @@
 package dev.dispatch.center.simulation;
 
-import dev.dispatch.center.registry.HeroCommand;
-import dev.dispatch.center.registry.PlannedTermination;
-import dev.dispatch.center.replay.HeroRoster;
-import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.simulation.History.Incarnation;
 import dev.dispatch.center.superhero.Turn;
+import dev.dispatch.center.superhero.registry.HeroCommand;
+import dev.dispatch.center.superhero.registry.PlannedTermination;
+import dev.dispatch.center.superhero.roster.HeroRoster;
+import dev.dispatch.center.superhero.roster.TurnReport;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.Tombstone;
 import dev.dispatch.grid.roster.WorkerSnapshot;

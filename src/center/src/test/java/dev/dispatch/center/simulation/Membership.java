@@ -1,7 +1,7 @@
 package dev.dispatch.center.simulation;
 
-import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.simulation.Schedule.Step;
+import dev.dispatch.center.superhero.roster.HeroRoster;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -2,9 +2,9 @@ package dev.dispatch.center.simulation;
 
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.spi.merge.MergingValue;
-import dev.dispatch.center.registry.HeroCommand;
-import dev.dispatch.center.registry.PlannedTermination;
-import dev.dispatch.center.replay.HeroRoster;
+import dev.dispatch.center.superhero.registry.HeroCommand;
+import dev.dispatch.center.superhero.registry.PlannedTermination;
+import dev.dispatch.center.superhero.roster.HeroRoster;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.registry.protocol.RegistryMergePolicy;
 import java.util.List;

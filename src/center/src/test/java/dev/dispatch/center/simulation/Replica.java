@@ -1,9 +1,9 @@
 package dev.dispatch.center.simulation;
 
-import dev.dispatch.center.registry.PlannedTermination;
-import dev.dispatch.center.replay.HeroRoster;
-import dev.dispatch.center.replay.WriteBehindLog.ChangeColumns;
 import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.center.superhero.registry.PlannedTermination;
+import dev.dispatch.center.superhero.roster.HeroRoster;
+import dev.dispatch.center.superhero.roster.WriteBehindLog.ChangeColumns;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterSnapshot;
 import dev.dispatch.grid.roster.RosterSnapshot.TombstoneColumns;

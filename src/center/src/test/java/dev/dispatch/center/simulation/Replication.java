@@ -1,9 +1,9 @@
 package dev.dispatch.center.simulation;
 
-import dev.dispatch.center.registry.HeroCommand.TakeTurns;
-import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.simulation.Operation.Beat;
 import dev.dispatch.center.simulation.Operation.Put;
+import dev.dispatch.center.superhero.registry.HeroCommand.TakeTurns;
+import dev.dispatch.center.superhero.roster.TurnReport;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.registry.RosterQuery.SweepReport;
 import dev.dispatch.grid.roster.MembershipView;

@@ -1,6 +1,6 @@
 package dev.dispatch.center.simulation;
 
-import dev.dispatch.center.patrol.SimulatedPatrol;
+import dev.dispatch.center.superhero.patrol.SimulatedPatrol;
 import dev.dispatch.grid.member.SimulatedClock;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;

@@ -2,9 +2,9 @@ package dev.dispatch.center.simulation;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
-import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.simulation.Schedule.StoreSettings;
 import dev.dispatch.center.store.SimulatedStore;
+import dev.dispatch.center.superhero.roster.HeroRoster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.StoreException;
 import java.time.Instant;

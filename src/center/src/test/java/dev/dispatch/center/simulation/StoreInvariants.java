@@ -2,10 +2,10 @@ package dev.dispatch.center.simulation;
 
 import static dev.dispatch.center.simulation.Invariants.require;
 
-import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.simulation.History.Incarnation;
 import dev.dispatch.center.simulation.Invariants.Life;
 import dev.dispatch.center.store.SimulatedStore;
+import dev.dispatch.center.superhero.roster.HeroRoster;
 import dev.dispatch.grid.roster.RosterSnapshot;
 import dev.dispatch.grid.roster.RosterSnapshot.TombstoneColumns;
 import dev.dispatch.grid.roster.Tombstone;

@@ -1,6 +1,6 @@
 package dev.dispatch.center.store;
 
-import static dev.dispatch.center.replay.TestRosters.RULES;
+import static dev.dispatch.center.superhero.roster.TestRosters.RULES;
 import static dev.dispatch.testing.PostgresqlServer.PASSWORD;
 import static dev.dispatch.testing.PostgresqlServer.USER;
 import static org.assertj.core.api.Assertions.assertThat;

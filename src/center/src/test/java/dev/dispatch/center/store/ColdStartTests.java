@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.center.patrol.TestCenter;
-import dev.dispatch.center.patrol.TestCluster;
-import dev.dispatch.center.registry.NameTakenException;
+import dev.dispatch.center.superhero.patrol.TestCenter;
+import dev.dispatch.center.superhero.patrol.TestCluster;
+import dev.dispatch.center.superhero.registry.NameTakenException;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.Tombstone;
 import dev.dispatch.grid.roster.WorkerSnapshot;

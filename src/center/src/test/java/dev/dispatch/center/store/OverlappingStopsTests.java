@@ -3,8 +3,8 @@ package dev.dispatch.center.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.center.patrol.TestCenter;
-import dev.dispatch.center.patrol.TestCluster;
+import dev.dispatch.center.superhero.patrol.TestCenter;
+import dev.dispatch.center.superhero.patrol.TestCluster;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.InstanceEvent;
 import dev.dispatch.testing.PatientWaits;

@@ -1,6 +1,6 @@
 package dev.dispatch.center.store;
 
-import static dev.dispatch.center.replay.TestRosters.RULES;
+import static dev.dispatch.center.superhero.roster.TestRosters.RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

@@ -2,8 +2,8 @@ package dev.dispatch.center.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.center.superhero.roster.HeroRoster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.ConnectionPool;
 import dev.dispatch.grid.sql.Dialect;

@@ -1,10 +1,10 @@
 package dev.dispatch.center.store;
 
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.center.registry.SimulatedRegistry;
-import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.center.superhero.registry.SimulatedRegistry;
+import dev.dispatch.center.superhero.roster.HeroRoster;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.registry.Rosters;

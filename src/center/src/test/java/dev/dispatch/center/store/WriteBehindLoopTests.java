@@ -9,8 +9,8 @@ import static org.mockito.Mockito.RETURNS_MOCKS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.center.registry.HeroCommand;
-import dev.dispatch.center.replay.UnsavedChanges;
+import dev.dispatch.center.superhero.registry.HeroCommand;
+import dev.dispatch.center.superhero.roster.UnsavedChanges;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.registry.Rosters;

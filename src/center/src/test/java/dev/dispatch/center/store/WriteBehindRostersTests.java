@@ -9,9 +9,9 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.center.registry.HeroCommand;
-import dev.dispatch.center.replay.HeroRoster;
-import dev.dispatch.center.replay.UnsavedChanges;
+import dev.dispatch.center.superhero.registry.HeroCommand;
+import dev.dispatch.center.superhero.roster.HeroRoster;
+import dev.dispatch.center.superhero.roster.UnsavedChanges;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;

@@ -1,13 +1,13 @@
 package dev.dispatch.center.superhero;
 
-import static dev.dispatch.center.replay.TestRosters.GOTHAM;
-import static dev.dispatch.center.replay.TestRosters.RULES;
-import static dev.dispatch.center.replay.TestRosters.beat;
+import static dev.dispatch.center.superhero.roster.TestRosters.GOTHAM;
+import static dev.dispatch.center.superhero.roster.TestRosters.RULES;
+import static dev.dispatch.center.superhero.roster.TestRosters.beat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.dispatch.center.replay.HeroRoster;
-import dev.dispatch.center.replay.TurnReport;
+import dev.dispatch.center.superhero.roster.HeroRoster;
+import dev.dispatch.center.superhero.roster.TurnReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

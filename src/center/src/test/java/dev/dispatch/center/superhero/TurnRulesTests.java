@@ -1,8 +1,8 @@
 package dev.dispatch.center.superhero;
 
-import static dev.dispatch.center.replay.TestRosters.RULES;
 import static dev.dispatch.center.superhero.Superhero.Activity.FIGHTING;
 import static dev.dispatch.center.superhero.Superhero.Activity.RESTING;
+import static dev.dispatch.center.superhero.roster.TestRosters.RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;

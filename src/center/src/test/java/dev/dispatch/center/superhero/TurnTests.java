@@ -1,16 +1,16 @@
 package dev.dispatch.center.superhero;
 
-import static dev.dispatch.center.replay.TestRosters.GOTHAM;
-import static dev.dispatch.center.replay.TestRosters.METROPOLIS;
-import static dev.dispatch.center.replay.TestRosters.RULES;
-import static dev.dispatch.center.replay.TestRosters.beat;
-import static dev.dispatch.center.replay.TestRosters.enlist;
-import static dev.dispatch.center.replay.TestRosters.hero;
-import static dev.dispatch.center.replay.TestRosters.terminate;
+import static dev.dispatch.center.superhero.roster.TestRosters.GOTHAM;
+import static dev.dispatch.center.superhero.roster.TestRosters.METROPOLIS;
+import static dev.dispatch.center.superhero.roster.TestRosters.RULES;
+import static dev.dispatch.center.superhero.roster.TestRosters.beat;
+import static dev.dispatch.center.superhero.roster.TestRosters.enlist;
+import static dev.dispatch.center.superhero.roster.TestRosters.hero;
+import static dev.dispatch.center.superhero.roster.TestRosters.terminate;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.superhero.Superhero.Activity;
+import dev.dispatch.center.superhero.roster.HeroRoster;
 import dev.dispatch.grid.roster.Tombstone;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.dispatch.center.web;
 
 import dev.dispatch.center.cluster.Centers;
-import dev.dispatch.center.registry.HeroRegistry;
+import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.grid.roster.WorkerSelection;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;

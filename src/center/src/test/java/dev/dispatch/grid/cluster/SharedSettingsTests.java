@@ -3,9 +3,9 @@ package dev.dispatch.grid.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.center.patrol.SharedClusterTest;
-import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.settings.CenterProperties;
+import dev.dispatch.center.superhero.patrol.SharedClusterTest;
+import dev.dispatch.center.superhero.patrol.TestCenter;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.testing.Slow;
 import java.util.List;

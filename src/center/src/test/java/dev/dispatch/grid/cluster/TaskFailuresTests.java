@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.core.HazelcastException;
 import dev.dispatch.center.cluster.BackgroundQuery;
-import dev.dispatch.center.patrol.SharedClusterTest;
-import dev.dispatch.center.patrol.TestCenter;
+import dev.dispatch.center.superhero.patrol.SharedClusterTest;
+import dev.dispatch.center.superhero.patrol.TestCenter;
 import dev.dispatch.testing.Slow;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -9,7 +9,7 @@ import dev.dispatch.center.cluster.Takeover;
 import dev.dispatch.center.feed.AuditEntry.Action;
 import dev.dispatch.center.feed.EventFeed;
 import dev.dispatch.center.feed.FeedEvent;
-import dev.dispatch.center.registry.HeroRegistry;
+import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.web.BadRequest;
 import dev.dispatch.center.web.EventTypes;
 import dev.dispatch.center.web.RequestAuditor;

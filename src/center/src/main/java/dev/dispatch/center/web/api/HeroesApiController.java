@@ -4,9 +4,9 @@ import static io.swagger.v3.oas.annotations.enums.ParameterIn.HEADER;
 import static io.swagger.v3.oas.annotations.enums.ParameterIn.QUERY;
 
 import dev.dispatch.center.feed.AuditEntry.Action;
-import dev.dispatch.center.registry.HeroEnlistment;
-import dev.dispatch.center.registry.HeroRegistry;
-import dev.dispatch.center.superhero.CountFormat;
+import dev.dispatch.center.settings.CountFormat;
+import dev.dispatch.center.superhero.registry.HeroEnlistment;
+import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.web.BadRequest;
 import dev.dispatch.center.web.HeroPath;
 import dev.dispatch.center.web.HeroView;

@@ -1,8 +1,0 @@
-/**
- * The count of all heroes, and samples of the last 15 minutes of each center, kept in the cluster; they outlive the
- * center.
- */
-@NullMarked
-package dev.dispatch.center.history;
-
-import org.jspecify.annotations.NullMarked;

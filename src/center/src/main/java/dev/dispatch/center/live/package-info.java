@@ -1,5 +1,0 @@
-/** Live updates of the page: STOMP subscriptions, and the HTML pushed to them when it changes. */
-@NullMarked
-package dev.dispatch.center.live;
-
-import org.jspecify.annotations.NullMarked;

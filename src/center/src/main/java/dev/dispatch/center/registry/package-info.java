@@ -1,5 +1,0 @@
-/** All heroes of the cluster: enlist, find, terminate, and undo a planned termination. */
-@NullMarked
-package dev.dispatch.center.registry;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,235 @@
+package dev.dispatch.center.superhero.page;
+
+import dev.dispatch.center.cluster.Center;
+import dev.dispatch.center.cluster.Centers;
+import dev.dispatch.center.feed.AuditEntry.Action;
+import dev.dispatch.center.feed.ChangeAnnouncer;
+import dev.dispatch.center.settings.CountFormat;
+import dev.dispatch.center.superhero.registry.HeroEnlistment;
+import dev.dispatch.center.superhero.registry.NameTakenException;
+import dev.dispatch.center.superhero.registry.PlannedTermination;
+import dev.dispatch.center.superhero.registry.PlannedTerminations;
+import dev.dispatch.center.web.Cookies;
+import dev.dispatch.center.web.FlashMessage;
+import dev.dispatch.center.web.FormRedirect;
+import dev.dispatch.center.web.FormResult;
+import dev.dispatch.center.web.HeroView;
+import dev.dispatch.center.web.Page;
+import dev.dispatch.center.web.RequestAuditor;
+import dev.dispatch.grid.cluster.DrainRefusedException;
+import dev.dispatch.grid.cluster.Instance;
+import dev.dispatch.grid.registry.LocatedWorker;
+import dev.dispatch.grid.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.worker.WorkersUnavailableException;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
+import org.springframework.util.MultiValueMap;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.servlet.ModelAndView;
+
+/**
+ * The forms of the pages. Each redirects to the page that sent it, with a message about the result.
+ *
+ * @param request a proxy for the current one
+ */
+@Page
+record FormController(
+        HeroEnlistment registry,
+        PlannedTerminations terminations,
+        Centers centers,
+        CenterLinks links,
+        TemplateRenderer templates,
+        Cookies cookies,
+        RequestAuditor audit,
+        ChangeAnnouncer changes,
+        HttpServletRequest request) {
+    private static final MediaType STREAM = MediaType.parseMediaType("text/vnd.turbo-stream.html");
+
+    /** Creates one superhero, or {@code count} superheroes with generated names. */
+    @PostMapping("/heroes")
+    ResponseEntity<Void> create(
+            @RequestParam(defaultValue = "") String name, @RequestParam(defaultValue = "") String count) {
+        return redirect(() -> enlist(WorkerName.withSpaces(name), count.strip()), name);
+    }
+
+    /**
+     * Plans the termination of a selection: with {@code all=true} the superheroes that match {@code search}; else
+     * {@code hero}, from the button of a row; else every selected {@code name}.
+     */
+    @PostMapping("/terminations")
+    ResponseEntity<Void> terminate(@RequestParam MultiValueMap<String, String> form) {
+        return redirect(() -> plan(selection(form)), "");
+    }
+
+    @PostMapping("/terminations/{id}/undo")
+    ResponseEntity<Void> undoTermination(@PathVariable UUID id) {
+        return redirect(() -> new FlashMessage(undo(id), ""), "");
+    }
+
+    @PostMapping("/centers/{id}/{action:drain|resume}")
+    ResponseEntity<Void> steer(@PathVariable UUID id, @PathVariable String action) {
+        Center center = centers.find(id).orElse(null);
+        if (center == null) {
+            return redirect(new FlashMessage(FormResult.NO_SUCH_CENTER, ""));
+        }
+        boolean drain = action.equals("drain");
+        return redirect(
+                () -> {
+                    centers.instances().control().setDrained(center, drain);
+                    audit.add(drain ? Action.CENTER_DRAINED : Action.CENTER_RESUMED, center.city());
+                    return new FlashMessage(drain ? FormResult.DRAINING : FormResult.RESUMING, center.city());
+                },
+                "");
+    }
+
+    /** Shuts a center down. The last one requires its city as confirmation. */
+    @PostMapping("/centers/{id}/shutdown")
+    Object shutDown(@PathVariable UUID id, @RequestParam(defaultValue = "") String city) {
+        Center center = centers.find(id).orElse(null);
+        if (center == null) {
+            return redirect(new FlashMessage(FormResult.NO_SUCH_CENTER, ""));
+        }
+        // the page may not know yet that somebody else has just shut the other one down
+        boolean last = center.state() != Instance.State.DRAINED
+                && !centers.instances().control().reserveShutdown(id);
+        if (last && !city.strip().equals(center.city())) {
+            return redirect(new FlashMessage(FormResult.CITY_NOT_CONFIRMED, center.city()));
+        }
+        FlashMessage accepted =
+                new FlashMessage(last ? FormResult.LAST_LEAVING : FormResult.LEAVING, center.city(), null, "", id);
+        if (center.self()) {
+            // first, while this center knows the others
+            Object answer = leave(accepted);
+            audit.add(Action.CENTER_SHUT_DOWN, center.city());
+            centers.instances().control().shutDown(id);
+            return answer;
+        }
+        if (!centers.instances().control().shutDown(id)) {
+            return redirect(new FlashMessage(FormResult.NO_SUCH_CENTER, center.city()));
+        }
+        audit.add(Action.CENTER_SHUT_DOWN, center.city());
+        return redirect(accepted);
+    }
+
+    /**
+     * Answers while this center shuts down, so it cannot redirect to itself. A page with scripts stays, and reconnects
+     * to another center by itself. Without scripts, the browser is redirected to another center if there is one.
+     */
+    private Object leave(FlashMessage flash) {
+        String accepted = request.getHeader(HttpHeaders.ACCEPT);
+        if (accepted != null && accepted.contains(STREAM.toString())) {
+            return ResponseEntity.accepted()
+                    .contentType(STREAM)
+                    .body(templates.render("message-stream", Map.of("flash", flash)));
+        }
+        List<CenterLinks.Link> others = links.from(request);
+        if (others.isEmpty()) {
+            return new ModelAndView("shutting-down", Map.of("flash", flash), HttpStatus.ACCEPTED);
+        }
+        flash.send(cookies);
+        return FormRedirect.seeOther(others.get(0).url() + FormRedirect.addressOf(request));
+    }
+
+    private ResponseEntity<Void> redirect(FlashMessage message) {
+        message.send(cookies);
+        return FormRedirect.seeOther(FormRedirect.addressOf(request));
+    }
+
+    /**
+     * Runs an action, and redirects to the page of its form with a message. If the action fails, the form keeps the
+     * typed name.
+     */
+    private ResponseEntity<Void> redirect(Supplier<FlashMessage> action, String typed) {
+        try {
+            return redirect(action.get());
+        } catch (NameTakenException e) {
+            return redirect(new FlashMessage(FormResult.NAME_TAKEN, e.name(), null, typed));
+        } catch (IllegalArgumentException | WorkersUnavailableException | DrainRefusedException e) {
+            return redirect(new FlashMessage(FormResult.REFUSED, String.valueOf(e.getMessage()), null, typed));
+        }
+    }
+
+    private FormResult undo(UUID id) {
+        boolean undone = audit.change(
+                Action.TERMINATION_UNDONE,
+                id.toString(),
+                () -> terminations.undo(id),
+                done -> done ? id.toString() : null);
+        if (!undone) {
+            return FormResult.TOO_LATE;
+        }
+        changes.announceIfFewHeroes();
+        return terminations.mayStillTerminate(id) ? FormResult.UNDONE_BUT_PLANNED : FormResult.UNDONE;
+    }
+
+    private FlashMessage enlist(String name, String count) {
+        if (count.isEmpty()) {
+            LocatedWorker hero = audit.change(
+                    Action.ENLISTED,
+                    name.isEmpty() ? "a superhero" : name,
+                    () -> name.isEmpty() ? registry.enlist() : registry.enlist(new WorkerName(name)),
+                    enlisted -> enlisted.worker().name());
+            return new FlashMessage(FormResult.ENLISTED, hero.worker().name());
+        }
+        if (!name.isEmpty()) {
+            throw new IllegalArgumentException("Enter a name or a number, not both");
+        }
+        int requested = number(count);
+        int enlisted = audit.change(
+                Action.ENLISTED,
+                CountFormat.superheroes(requested),
+                () -> registry.enlist(requested),
+                made -> CountFormat.superheroes(made));
+        return new FlashMessage(FormResult.ENLISTED, CountFormat.superheroes(enlisted));
+    }
+
+    private static int number(String count) {
+        try {
+            return Integer.parseInt(count);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(
+                    "count must be a number from 1 to %s, not '%s'"
+                            .formatted(CountFormat.number(HeroEnlistment.MAX_BATCH), count),
+                    e);
+        }
+    }
+
+    private FlashMessage plan(WorkerSelection selection) {
+        String single = selection.names().size() == 1 ? selection.names().get(0) : null;
+        Function<PlannedTermination, String> subject =
+                plan -> single == null ? CountFormat.superheroes(plan.count()) : single;
+        Optional<PlannedTermination> planned = audit.change(
+                Action.TERMINATION_PLANNED,
+                single == null ? "some superheroes" : single,
+                () -> terminations.plan(selection),
+                result -> result.map(plan -> "%s (plan %s)".formatted(subject.apply(plan), plan.id()))
+                        .orElse(null));
+        planned.ifPresent(plan -> changes.announceIfFewHeroes());
+        return planned.map(plan -> new FlashMessage(FormResult.TERMINATING, subject.apply(plan), plan.id(), ""))
+                .orElseGet(() -> single == null
+                        ? new FlashMessage(FormResult.NONE_SELECTED, "")
+                        : new FlashMessage(FormResult.NO_SUCH_HERO, single));
+    }
+
+    private static WorkerSelection selection(MultiValueMap<String, String> form) {
+        if ("true".equals(form.getFirst("all"))) {
+            String search = form.getOrDefault("search", List.of("")).get(0);
+            return WorkerSelection.matching(
+                    HeroView.of(Map.of("search", search)).search());
+        }
+        List<String> hero = form.getOrDefault("hero", List.of());
+        return WorkerSelection.named(hero.isEmpty() ? form.getOrDefault("name", List.of()) : hero);
+    }
+}

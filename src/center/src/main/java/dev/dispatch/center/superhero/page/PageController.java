@@ -1,0 +1,97 @@
+package dev.dispatch.center.superhero.page;
+
+import dev.dispatch.center.feed.AuditEntry.Action;
+import dev.dispatch.center.feed.AuditTrail;
+import dev.dispatch.center.web.BadRequest;
+import dev.dispatch.center.web.Cookies;
+import dev.dispatch.center.web.FlashMessage;
+import dev.dispatch.center.web.HeroView;
+import dev.dispatch.center.web.Page;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.security.Principal;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.security.web.csrf.CsrfToken;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.ModelAttribute;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.server.ResponseStatusException;
+
+/** The page of the cluster, the page of a superhero and the audit trail. */
+@Page
+record PageController(Sections sections, AuditTrail trail, Cookies cookies) {
+    private static final int AUDIT_ENTRIES = 100;
+
+    @GetMapping("/")
+    String index(@RequestParam Map<String, String> parameters, Model model) {
+        HeroView view = BadRequest.ifInvalid(() -> HeroView.of(parameters));
+        model.addAttribute("view", view);
+        for (Section common : Section.COMMON) {
+            model.addAllAttributes(sections.model(common));
+        }
+        model.addAllAttributes(heroes(view));
+        model.addAllAttributes(sections.model(Section.events(view.events())));
+        model.addAttribute("eventFilters", EventFilter.ofEvents(view));
+        return "index";
+    }
+
+    /**
+     * Returns the model of the table; only its topic while the registry is unavailable, so that the other sections are
+     * shown.
+     */
+    private Map<String, Object> heroes(HeroView view) {
+        Section heroes = Section.heroes(view);
+        try {
+            return sections.model(heroes);
+        } catch (WorkersUnavailableException e) {
+            return Map.of(heroes.id() + "Topic", heroes.topic());
+        }
+    }
+
+    /** Shows the page of a hero. It remains after the hero has ended, as long as its tombstone is kept. */
+    @GetMapping("/heroes/{name}")
+    String hero(@PathVariable String name, Model model) {
+        model.addAllAttributes(sections.model(Section.hero(name)));
+        if (model.getAttribute("hero") instanceof HeroDetails hero && !hero.isKnown()) {
+            throw new ResponseStatusException(HttpStatus.NOT_FOUND, "There is no superhero '" + name + "'.");
+        }
+        return "hero";
+    }
+
+    /** For names that cannot be a path segment. */
+    @GetMapping("/heroes/")
+    String heroByParameter(@RequestParam String name, Model model) {
+        return hero(name, model);
+    }
+
+    /** Shows who did what, to users only. Without a password there are no users. */
+    @GetMapping("/audit")
+    String audit(@RequestParam(defaultValue = "") Set<Action> events, @Nullable Principal user, Model model) {
+        if (user == null) {
+            throw new ResponseStatusException(HttpStatus.NOT_FOUND, "Without a password there is no audit trail.");
+        }
+        model.addAttribute("fn", new TemplateFunctions());
+        model.addAttribute("eventFilters", EventFilter.ofAuditTrail(events));
+        model.addAttribute(
+                "entries", trail.latest(entry -> events.isEmpty() || events.contains(entry.action()), AUDIT_ENTRIES));
+        return "audit";
+    }
+
+    @ModelAttribute("flash")
+    @Nullable
+    FlashMessage flash() {
+        return FlashMessage.receive(cookies);
+    }
+
+    /**
+     * Sends the CSRF cookie now: the response of a long page may be committed before its first form needs the token.
+     */
+    @ModelAttribute
+    void csrf(CsrfToken token) {
+        token.getToken();
+    }
+}

@@ -1,0 +1,63 @@
+package dev.dispatch.center.superhero.page;
+
+import dev.dispatch.center.cluster.BackupSafety;
+import dev.dispatch.center.cluster.Centers;
+import dev.dispatch.center.feed.EventFeed;
+import dev.dispatch.center.store.EndedHeroes;
+import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.center.superhero.page.history.HeroCounter;
+import dev.dispatch.center.superhero.page.history.History;
+import dev.dispatch.center.superhero.page.history.Readings;
+import dev.dispatch.center.superhero.registry.HeroRegistry;
+import dev.dispatch.center.superhero.registry.PlannedTerminations;
+import dev.dispatch.grid.cluster.AloneCheck;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.store.StoreStatus;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import org.springframework.stereotype.Component;
+
+/**
+ * Queries and renders the sections of pages. Each {@link Section} reads its content from the components of this record.
+ */
+@Component
+public record Sections(
+        Centers centers,
+        BackupSafety backups,
+        AloneCheck alone,
+        HeroCounter counter,
+        History history,
+        Readings readings,
+        RecentMoves moves,
+        HeroRegistry registry,
+        PlannedTerminations terminations,
+        EventFeed feed,
+        TurnRules rules,
+        StoreStatus store,
+        EndedHeroes ended,
+        DispatchProperties properties,
+        InstantSource clusterClock,
+        TemplateRenderer templates) {
+    private static final TemplateFunctions FUNCTIONS = new TemplateFunctions();
+
+    /** The HTML of a section, the same for every user: it holds no token. Equal models have the same HTML. */
+    public String render(Section section, Map<String, Object> model) {
+        return templates.render("sections/" + section.id(), model);
+    }
+
+    /** The HTML of the notice that a section is out of date. */
+    public String late(Section section) {
+        return templates.render("sections/late", Map.of("section", section.id()));
+    }
+
+    /** The model that the template of a section needs. */
+    public Map<String, Object> model(Section section) {
+        Map<String, Object> model = new HashMap<>(section.content().apply(this));
+        model.put(section.id() + "Topic", section.topic());
+        model.put("fn", FUNCTIONS);
+        model.put("curl", new CurlCommand(centers.self().url(), properties.isLoginRequired()));
+        model.put("grace", PlannedTerminations.GRACE.toSeconds());
+        return model;
+    }
+}

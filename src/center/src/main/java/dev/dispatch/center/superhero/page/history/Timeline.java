@@ -1,0 +1,45 @@
+package dev.dispatch.center.superhero.page.history;
+
+import dev.dispatch.center.cluster.Center;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/**
+ * The samples of the last 15 minutes.
+ *
+ * @param window the latest window
+ * @param samples by city, oldest first; windows can be missing
+ * @param heroes the {@linkplain HeroCount#total total} at the end of each window; windows can be missing
+ */
+public record Timeline(long window, SortedMap<String, List<Sample>> samples, Map<Long, Long> heroes) {
+    /**
+     * The present figures of a running center. Centers do not announce falls and lateness, so these are those of the
+     * latest window. A takeover since then adds its lateness at once.
+     */
+    public Sample current(Center center, long heroesThere) {
+        Optional<Sample> latest = samples.getOrDefault(center.city(), List.of()).stream()
+                .filter(sample -> sample.window() == window)
+                .findFirst();
+        double late = Stream.concat(
+                        latest.map(Sample::lateMillis).stream(),
+                        center.takeovers().stream()
+                                .filter(takeover ->
+                                        Sample.windowAt(takeover.at().toEpochMilli()) >= window)
+                                .map(takeover -> (double) takeover.gapMillis()))
+                .reduce(Double::max)
+                .orElse(Double.NaN);
+        double falls = latest.map(Sample::fallsPerSecond).orElse(Double.NaN);
+        return new Sample(center.city(), window + 1, (double) heroesThere, center.turnsPerSecond(), falls, late);
+    }
+
+    /** Whether the latest window has its total, and no center has left its sample unfinished. */
+    boolean isComplete() {
+        return heroes.containsKey(window)
+                && samples.values().stream()
+                        .flatMap(List::stream)
+                        .noneMatch(sample -> sample.window() == window && Double.isNaN(sample.heroes()));
+    }
+}

@@ -1,0 +1,27 @@
+package dev.dispatch.center.superhero.registry;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** An event in the life of workers, published at exactly one center. */
+public sealed interface HeroEvent {
+    /** The city of the center where it happened. For a batch, this is the center that sent the commands. */
+    String center();
+
+    record Enlisted(String name, String center) implements HeroEvent {}
+
+    record BatchEnlisted(int count, String center) implements HeroEvent {}
+
+    /** Workers fell within about a second. */
+    record Fallen(List<Fall> falls, String center) implements HeroEvent {
+        public record Fall(String name, Instant at) {}
+    }
+
+    record BatchTerminated(int count, String center) implements HeroEvent {}
+
+    /** Workers were loaded from a store. */
+    record Restored(int count, String store, Duration took, String center) implements HeroEvent {}
+
+    record Terminated(String name, String center) implements HeroEvent {}
+}

@@ -1,0 +1,95 @@
+package dev.dispatch.center.superhero.registry;
+
+import dev.dispatch.grid.cluster.Gate;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.registry.RetryingClient;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.registry.Rosters;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client for the rosters of heroes. With {@code dispatch.store.acknowledge=stored}, a command also waits for the
+ * store. Thread-safe.
+ */
+public final class HeroRosterClient extends RetryingClient {
+    public HeroRosterClient(
+            Rosters rosters,
+            Instances instances,
+            DispatchProperties properties,
+            LongSupplier nanoTime,
+            LongConsumer parkNanos) {
+        super(rosters, instances, properties, nanoTime, parkNanos);
+    }
+
+    @Override
+    public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+        return execute(commands).values().stream().mapToInt(Integer::intValue).sum();
+    }
+
+    /** Executes one command for each roster, in parallel. */
+    public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
+        long start = nanoTime().getAsLong();
+        int ticket = gate().admitChange();
+        boolean awaitsStore =
+                rosters().areStored() && properties().store().acknowledge() == DispatchProperties.Acknowledge.STORED;
+        Map<Integer, Long> before =
+                awaitsStore ? query(start, commands.keySet(), new HeroCommand.FindPosition()) : Map.of();
+        Map<Integer, R> answers = deliver(commands, command -> command, start, ticket);
+        if (awaitsStore) {
+            before.forEach((key, position) -> awaitSaved(start, key, position));
+            gate().confirmChange(ticket);
+        }
+        return answers;
+    }
+
+    public <R> R execute(int key, RosterCommand<R> command) {
+        return Objects.requireNonNull(execute(Map.of(key, command)).get(key));
+    }
+
+    /** Makes an idempotent change to data outside the rosters, with the same gate and the same retries as a command. */
+    public <R extends @Nullable Object> R change(Supplier<CompletionStage<R>> call) {
+
+        int ticket = gate().admitChange();
+        R answer = await(() -> {
+            gate().confirmChange(ticket);
+            return call.get();
+        });
+        gate().confirmChange(ticket);
+        return answer;
+    }
+
+    /** Reads data outside the rosters, with the same retries as a query. */
+    public <R extends @Nullable Object> R await(Supplier<CompletionStage<R>> call) {
+        return retrier.await(nanoTime().getAsLong(), () -> Rosters.guarded(call), any -> true);
+    }
+
+    /** Waits until the store has all changes of a roster that were made since it was at a position. */
+    private void awaitSaved(long start, int key, long before) {
+        long position = awaitLoaded(start, key, new HeroCommand.FindPosition());
+        while (!awaitLoaded(start, key, new HeroCommand.IsSaved(position))) {
+            retrier.pause(start, "The change is made, but the store has not confirmed it yet");
+        }
+        // a roster that has lost all its copies is loaded again, perhaps without the change
+        if (!awaitLoaded(start, key, new HeroCommand.IsSaved(before))) {
+            throw reloaded();
+        }
+    }
+
+    private <R> R awaitLoaded(long start, int key, RosterQuery<R> query) {
+        return retrier.<@Nullable R>await(start, () -> rosters().submit(key, query), Objects::nonNull);
+    }
+
+    private static WorkersUnavailableException reloaded() {
+        return new WorkersUnavailableException(
+                "The workers were loaded again from the store, or merged after a split; " + Gate.UNKNOWN, null);
+    }
+}

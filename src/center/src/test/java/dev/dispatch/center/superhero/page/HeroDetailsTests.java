@@ -1,0 +1,35 @@
+package dev.dispatch.center.superhero.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.center.superhero.Turn;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class HeroDetailsTests {
+
+    @Test
+    void newestTurnIsRightmost() {
+        HeroDetails hero = hero(turn(3, -4), turn(2, 30), turn(1, 100));
+
+        assertThat(hero.healthLine()).isEqualTo("M0 0h0l180 70l180 30");
+        assertThat(hero.healthSummary()).isEqualTo("Health over the last 3 turns: latest -4, lowest -4");
+    }
+
+    @Test
+    void singleTurnIsHorizontalLine() {
+        HeroDetails hero = hero(turn(1, 80));
+
+        assertThat(hero.healthLine()).isEqualTo("M0 20h0l360 0");
+        assertThat(hero.healthSummary()).isEqualTo("Health over the last turn: latest 80, lowest 80");
+    }
+
+    private static HeroDetails hero(Turn... newestFirst) {
+        return new HeroDetails("Batman", null, null, List.of(), List.of(newestFirst), null);
+    }
+
+    private static Turn turn(int number, int health) {
+        return new Turn(number, Instant.EPOCH, Turn.Outcome.LOST, health);
+    }
+}
