@@ -41,7 +41,7 @@ class CentersTests extends SharedClusterTest {
 
     @Test
     void takenCityIsRefusedWithoutDisturbingTheCluster() {
-        gotham.heroes().enlist(100);
+        gotham.registry().enlist(100);
         cluster.patrol(Duration.ofSeconds(1));
 
         assertThatThrownBy(() -> cluster.start("Gotham"))

@@ -30,7 +30,7 @@ class EventFeedTests extends SharedClusterTest {
     void eventsAreNewestFirstAndOutliveTheirCenter() {
         TestCenter metropolis = cluster.center("Metropolis");
         metropolis.enlist("Batman");
-        metropolis.heroes().enlist(25);
+        metropolis.registry().enlist(25);
         metropolis.registry().terminate("Batman");
         awaitLatest(gotham, FeedEvent.Type.TERMINATED);
         // the two ring buffers are merged by time
@@ -71,7 +71,7 @@ class EventFeedTests extends SharedClusterTest {
     @Test
     void fallsAreWrittenWithTheNextReportAndBeforeACenterLeaves() {
         List<TestCenter> centers = mortal.start("Gotham", "Metropolis");
-        centers.get(0).heroes().enlist(50);
+        centers.get(0).registry().enlist(50);
         mortal.patrol(Duration.ofMinutes(1));
 
         centers.get(0).report();

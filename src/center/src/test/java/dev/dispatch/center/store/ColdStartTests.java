@@ -46,7 +46,7 @@ class ColdStartTests {
     void drainedCenterRestoresTheHeroesWhenItIsResumedAfterTheLastActiveOneIsLost() {
         TestCenter gotham = cluster.start("Gotham", "Metropolis").get(0);
         TestCenter metropolis = cluster.center("Metropolis");
-        gotham.heroes().enlist(300);
+        gotham.registry().enlist(300);
         gotham.setDrained(metropolis, true);
         RunningStore.awaitSaved(cluster);
         Map<String, WorkerSnapshot> before = gotham.workers();
@@ -63,7 +63,7 @@ class ColdStartTests {
         cluster.pass(Duration.ofDays(1));
         cluster.start("Gotham", "Metropolis", "Capitol");
         TestCenter gotham = cluster.centers().get(0);
-        assertThat(gotham.heroes().enlist(300)).isEqualTo(300);
+        assertThat(gotham.registry().enlist(300)).isEqualTo(300);
         gotham.enlist("Robin");
         gotham.registry().terminate("Robin");
         cluster.patrol(Duration.ofSeconds(33));
@@ -120,7 +120,7 @@ class ColdStartTests {
     @Test
     void timeStandsStillDuringASlowStart() {
         TestCenter gotham = cluster.start("Gotham");
-        gotham.heroes().enlist(30);
+        gotham.registry().enlist(30);
         Map<String, WorkerSnapshot> before = gotham.workers();
         long stoppedAt = cluster.now();
 
@@ -162,7 +162,7 @@ class ColdStartTests {
     @Test
     void heroesAreSavedAgainWhenTheFileIsReplacedOrDeleted() throws IOException {
         TestCenter gotham = cluster.start("Gotham");
-        gotham.heroes().enlist(200);
+        gotham.registry().enlist(200);
         RunningStore.awaitSaved(cluster);
         Path copy = Path.of(file + ".copy");
         new JdbcTemplate(gotham.bean(DataSource.class)).execute("VACUUM INTO '" + copy + "'");

@@ -76,7 +76,7 @@ class FileFaultTests {
 
         Path filler = fillDisk();
         CompletableFuture<Integer> enlistment =
-                CompletableFuture.supplyAsync(() -> gotham.heroes().enlist(3_000));
+                CompletableFuture.supplyAsync(() -> gotham.registry().enlist(3_000));
         String full = "The disk of " + file + " is full; free some space";
         RunningStore.awaitFailure(cluster, gotham, full);
         Files.delete(filler);

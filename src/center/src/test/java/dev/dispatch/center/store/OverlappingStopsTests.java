@@ -132,14 +132,14 @@ class OverlappingStopsTests {
     /** Terminates saved heroes, and creates others. Returns the names of the living heroes. */
     private Set<String> changeAfterLastSave(TestCenter owner, TestCenter caller) {
         cluster.awaitSize(2);
-        caller.heroes().enlist(40);
+        caller.registry().enlist(40);
         RunningStore.awaitSaved(cluster);
         Set<String> saved = caller.workers().keySet();
 
         Object loop = ReflectionTestUtils.getField(owner.bean(StoreLifecycle.class), "loop");
         ((WriteBehindLoop) Objects.requireNonNull(loop)).stop(() -> true);
 
-        caller.heroes().enlist(40);
+        caller.registry().enlist(40);
         saved.forEach(caller.registry()::terminate);
         return caller.workers().keySet();
     }

@@ -102,7 +102,7 @@ class StoreFaultTests {
     @Test
     void runsAndHeroesAreSavedAgainWhenAllTablesAreDropped() {
         TestCenter gotham = cluster.start("Gotham");
-        gotham.heroes().enlist(100);
+        gotham.registry().enlist(100);
         RunningStore.awaitSaved(cluster);
 
         PostgresqlServer.execute(url, "DROP SCHEMA public CASCADE; CREATE SCHEMA public");
@@ -117,7 +117,7 @@ class StoreFaultTests {
         RunningStore.awaitSaved(cluster);
 
         server.freeze();
-        gotham.heroes().enlist(300);
+        gotham.registry().enlist(300);
         RunningStore.awaitFailure(cluster, gotham, url + " failed: ");
         server.start();
         RunningStore.awaitSaved(cluster);
@@ -158,7 +158,7 @@ class StoreFaultTests {
                 Statement statement = stranger.createStatement()) {
             stranger.setAutoCommit(false);
             statement.execute("LOCK TABLE heroes");
-            center.heroes().enlist(3_000);
+            center.registry().enlist(3_000);
             await().until(() -> isSaving(statement));
             server.kill();
         }

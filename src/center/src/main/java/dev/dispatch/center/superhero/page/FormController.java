@@ -5,7 +5,7 @@ import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.feed.AuditEntry.Action;
 import dev.dispatch.center.feed.ChangeAnnouncer;
 import dev.dispatch.center.settings.CountFormat;
-import dev.dispatch.center.superhero.registry.HeroEnlistment;
+import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.superhero.registry.NameTakenException;
 import dev.dispatch.center.superhero.registry.PlannedTermination;
 import dev.dispatch.center.superhero.registry.PlannedTerminations;
@@ -46,7 +46,7 @@ import org.springframework.web.servlet.ModelAndView;
  */
 @Page
 record FormController(
-        HeroEnlistment registry,
+        HeroRegistry registry,
         PlannedTerminations terminations,
         Centers centers,
         CenterLinks links,
@@ -201,7 +201,7 @@ record FormController(
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
                     "count must be a number from 1 to %s, not '%s'"
-                            .formatted(CountFormat.number(HeroEnlistment.MAX_BATCH), count),
+                            .formatted(CountFormat.number(HeroRegistry.MAX_BATCH), count),
                     e);
         }
     }

@@ -17,6 +17,8 @@ import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.InsufficientMemoryException;
 import dev.dispatch.worker.WorkersUnavailableException;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -25,14 +27,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.stereotype.Component;
 
 /**
- * All workers of the cluster, from any center. A command returns once the owner and its backups have executed it. A
- * call to other centers that is not answered within ten seconds throws {@link WorkersUnavailableException}. Commands
- * also throw it while there are too few centers.
+ * Enlists, finds and terminates heroes, from any center. In the article, this is Horde's registry.
+ *
+ * <p>There is no table of names. The hash of a name selects a roster, and the registry sends a command or a query to
+ * the center that owns this roster. The roster executes one command at a time, so names are unique without a lock.
+ *
+ * <p>A change returns once the owner and its backups have executed it. Each method that asks other centers throws
+ * {@link WorkersUnavailableException} if they do not answer within ten seconds. A change also throws it while there are
+ * too few centers.
  *
  * <p>A split brain has these corner cases:
  *
@@ -54,10 +63,19 @@ import org.springframework.stereotype.Component;
  */
 @Component
 public class HeroRegistry {
-    /** Up to this number, the workers of a termination are reported one by one. */
+    /** Maximum number of heroes in a batch. */
+    public static final int MAX_BATCH = 1_000_000;
+
+    /** How many heroes of a batch enlist at once. Their turns are due together, so a large batch is split. */
+    private static final int CHUNK_SIZE = 20_000;
+
+    /** A batch up to this size gets names without a number, as long as most of those names are free. */
+    private static final int MAX_PLAIN = 1_000;
+
+    /** A termination of up to this many heroes publishes an event for each hero, and a larger one a single event. */
     private static final int MAX_SINGLE_EVENTS = 3;
 
-    /** One copy of a hero: 149 to 161 bytes measured. */
+    /** The memory for one copy of a hero. Measurements gave 149 to 161 bytes. */
     static final int BYTES_PER_COPY = 165;
 
     private final Rosters rosters;
@@ -67,6 +85,7 @@ public class HeroRegistry {
     private final TurnRules rules;
     private final InstantSource clock;
     private final ApplicationEventPublisher events;
+    private final HeroNameGenerator names = new HeroNameGenerator(new SecureRandom().nextLong());
 
     HeroRegistry(
             Rosters rosters,
@@ -84,8 +103,21 @@ public class HeroRegistry {
         this.events = events;
     }
 
-    /** Enlists a worker; empty if one of that name is alive. */
-    public Optional<LocatedWorker> enlist(WorkerName name) {
+    /**
+     * Enlists a hero.
+     *
+     * @throws NameTakenException if a hero of that name is alive
+     */
+    public LocatedWorker enlist(WorkerName name) {
+        return enlistIfFree(name).orElseThrow(() -> new NameTakenException(name.value()));
+    }
+
+    /** Enlists a hero with a generated name. */
+    public LocatedWorker enlist() {
+        return names.withFree(name -> enlistIfFree(new WorkerName(name)));
+    }
+
+    private Optional<LocatedWorker> enlistIfFree(WorkerName name) {
         int key = rosters.key(name.value());
         HeroCommand.EnlistOne command =
                 new HeroCommand.EnlistOne(UUID.randomUUID(), name.value(), clock.millis(), rules);
@@ -93,66 +125,73 @@ public class HeroRegistry {
         if (enlisted == null) {
             return Optional.empty();
         }
-        LocatedWorker worker = rosters.locate(enlisted);
-        events.publishEvent(new HeroEvent.Enlisted(name.value(), worker.instance()));
-        return Optional.of(worker);
+        LocatedWorker hero = rosters.locate(enlisted);
+        events.publishEvent(new HeroEvent.Enlisted(name.value(), hero.instance()));
+        return Optional.of(hero);
+    }
+
+    /** Finds a living hero by any {@linkplain WorkerName#spellings spelling} of its name. */
+    public Optional<LocatedWorker> find(String name) {
+        return WorkerName.spellings(name)
+                .flatMap(each -> Stream.ofNullable(lookUp(each).worker()))
+                .findFirst()
+                .map(rosters::locate);
     }
 
     /**
-     * Throws an exception if so many new workers would probably not fit into the memory of the cluster.
-     *
-     * @throws InsufficientMemoryException with the number that would fit
+     * Looks up the living hero of exactly this name, or else its latest tombstone, in one round trip. Tombstones are
+     * kept for one hour.
      */
-    void requireMemory(int workers) {
-        long free = capacity.bytes() / BYTES_PER_COPY - count();
-        if (workers > free) {
-            throw new InsufficientMemoryException(String.format(
-                    Locale.ENGLISH,
-                    "%s do not fit into the heaps of the centers; %,d more would fit",
-                    CountFormat.superheroes(workers),
-                    Math.max(0, free)));
-        }
+    public WorkerLookupResult lookUp(String name) {
+        return client.lookUp(WorkerName.normalize(name));
+    }
+
+    /** Says at which center a hero lives, as far as this center knows. Asks no other center. */
+    public LocatedWorker locate(WorkerSnapshot worker) {
+        return rosters.locate(worker);
     }
 
     /**
-     * Keeps the answers to these commands for as long as if they were executed now, and returns how many workers they
-     * have enlisted.
+     * Returns a page of the heroes whose names contain {@code search}, ignoring case. An empty search matches all
+     * heroes. Pages are counted from 0, and have a size of at least 1.
      */
-    int renew(List<UUID> commands) {
-        HeroCommand.RenewBatch renew = new HeroCommand.RenewBatch(commands, clock.millis());
-        return client.change(rosters.all().stream().collect(Collectors.toMap(key -> key, key -> renew)));
+    public WorkerPage page(String search, WorkerOrder order, boolean descending, int page, int size) {
+        return pager.page(new WorkerQuery(search, order, descending, null), page, size);
     }
 
-    /**
-     * Enlists workers whose names are free, and returns how many. A repeated command changes nothing and returns the
-     * same.
-     */
-    public int enlist(UUID command, List<String> names) {
-        long now = clock.millis();
-        Map<Integer, HeroCommand.Enlist> commands = new HashMap<>();
-        names.stream()
-                .collect(Collectors.groupingBy(rosters::key))
-                .forEach((key, part) -> commands.put(key, new HeroCommand.Enlist(command, part, now, rules)));
-        return client.change(commands);
+    /** Counts the living heroes of the cluster. */
+    public long count() {
+        return client
+                .query(
+                        rosters.all(),
+                        new RosterQuery.Sweep(client.instances().self().id()))
+                .values()
+                .stream()
+                .mapToLong(RosterQuery.SweepReport::workers)
+                .sum();
     }
 
-    /** Terminates a worker for good, and returns whether there was one. */
+    WorkerSelection.Count count(WorkerSelection selection) {
+        return client.count(selection);
+    }
+
+    /** Terminates a hero for good, and returns whether there was one. */
     public boolean terminate(String name) {
-        // One of two spellings at most: a repeated call must not terminate the other worker
+        // A name can have two spellings. Choose one, so that a repeated call does not terminate the other hero
         String known = WorkerName.spellings(name)
                 .reduce((given, spaced) -> lookUp(given).equals(WorkerLookupResult.UNKNOWN) ? spaced : given)
                 .orElseThrow();
         return terminate(WorkerSelection.named(List.of(known))) > 0;
     }
 
-    /** Terminates the selected workers for good, and returns how many there were. */
+    /** Terminates the selected heroes for good, and returns how many there were. */
     public int terminate(WorkerSelection selection) {
         int terminated = terminate(UUID.randomUUID(), selection);
         publishTermination(selection, terminated);
         return terminated;
     }
 
-    /** Terminates without an event. A repeated command changes nothing and returns the same. */
+    /** Terminates heroes without an event. Idempotent: a repeated command returns the same count. */
     int terminate(UUID command, WorkerSelection selection) {
         return client.terminate(command, selection, clock.millis());
     }
@@ -167,47 +206,99 @@ public class HeroRegistry {
         }
     }
 
-    WorkerSelection.Count count(WorkerSelection selection) {
-        return client.count(selection);
-    }
-
-    public Optional<LocatedWorker> find(String name) {
-        return WorkerName.spellings(name)
-                .flatMap(each -> Stream.ofNullable(lookUp(each).worker()))
-                .findFirst()
-                .map(rosters::locate);
+    /** Enlists a batch of heroes without an idempotency key. */
+    public int enlist(int count) {
+        return enlist(count, null);
     }
 
     /**
-     * Looks up the living worker of exactly this name, or else its latest tombstone, in one round trip. Ends are kept
-     * for one hour.
+     * Enlists 1 to {@link #MAX_BATCH} heroes with generated names, and returns how many.
+     *
+     * <p>A batch is enlisted in chunks, so it can fail in the middle. The exception then says how many heroes are
+     * enlisted. The names and the ids of the commands derive from the key and the count, so a retry with the same key
+     * goes on where the batch failed. Rosters remember the commands for at least a minute after the last request with
+     * this key has ended.
+     *
+     * @param idempotencyKey null if the caller will not retry the batch
+     * @throws InsufficientMemoryException if the missing heroes would probably not fit into the memory of the cluster
      */
-    public WorkerLookupResult lookUp(String name) {
-        return client.lookUp(WorkerName.normalize(name));
-    }
-
-    /** Says where a worker lives, as far as this center knows. A local read. */
-    public LocatedWorker locate(WorkerSnapshot worker) {
-        return rosters.locate(worker);
-    }
-
-    /** The number of living workers. */
-    public long count() {
-        return client
-                .query(
-                        rosters.all(),
-                        new RosterQuery.Sweep(client.instances().self().id()))
-                .values()
-                .stream()
-                .mapToLong(RosterQuery.SweepReport::workers)
-                .sum();
+    public int enlist(int count, @Nullable String idempotencyKey) {
+        if (count < 1 || count > MAX_BATCH) {
+            throw new IllegalArgumentException("count must be 1 to %s, not %s"
+                    .formatted(CountFormat.number(MAX_BATCH), CountFormat.number(count)));
+        }
+        boolean repeatable = idempotencyKey != null;
+        String seed =
+                repeatable ? idempotencyKey + ":" + count : UUID.randomUUID().toString();
+        HeroNameGenerator batch = new HeroNameGenerator(idOf(seed).getMostSignificantBits());
+        int missing = repeatable ? count - renew(seed, count) : count;
+        if (missing == 0) {
+            return count;
+        }
+        requireMemory(missing);
+        boolean plain = count <= MAX_PLAIN;
+        int enlisted = 0;
+        try {
+            for (int number = 0; enlisted < count; number++) {
+                int size = Math.min(CHUNK_SIZE, count - enlisted);
+                List<String> chunk = plain ? batch.plain(size) : batch.numbered(size);
+                int successful = enlist(idOf(seed + ":" + number), chunk);
+                enlisted += successful;
+                plain &= 2 * successful >= chunk.size();
+                if (repeatable) {
+                    renew(seed, count);
+                }
+            }
+            events.publishEvent(new HeroEvent.BatchEnlisted(count, rosters.localInstanceName()));
+        } catch (WorkersUnavailableException e) {
+            throw new WorkersUnavailableException(
+                    "%s. At least %s of %s were enlisted"
+                            .formatted(e.getMessage(), CountFormat.number(enlisted), CountFormat.superheroes(count)),
+                    e);
+        }
+        return count;
     }
 
     /**
-     * A page of the workers whose names contain {@code search}, case-insensitive; of all workers if it is empty. Pages
-     * are counted from 0 and have a size of at least 1.
+     * Enlists the heroes whose names are free, and returns how many. Idempotent: a repeated command returns the same
+     * count.
      */
-    public WorkerPage page(String search, WorkerOrder order, boolean descending, int page, int size) {
-        return pager.page(new WorkerQuery(search, order, descending, null), page, size);
+    public int enlist(UUID command, List<String> names) {
+        long now = clock.millis();
+        Map<Integer, HeroCommand.Enlist> commands = new HashMap<>();
+        names.stream()
+                .collect(Collectors.groupingBy(rosters::key))
+                .forEach((key, part) -> commands.put(key, new HeroCommand.Enlist(command, part, now, rules)));
+        return client.change(commands);
+    }
+
+    /** Refuses a batch that would probably not fit into the memory of the cluster, and says how many heroes would. */
+    private void requireMemory(int heroes) {
+        long free = capacity.bytes() / BYTES_PER_COPY - count();
+        if (heroes > free) {
+            throw new InsufficientMemoryException(String.format(
+                    Locale.ENGLISH,
+                    "%s do not fit into the heaps of the centers; %,d more would fit",
+                    CountFormat.superheroes(heroes),
+                    Math.max(0, free)));
+        }
+    }
+
+    /**
+     * Lets the rosters remember the commands of a batch for as long as if they were executed now. Returns how many
+     * heroes these commands have enlisted so far.
+     */
+    private int renew(String seed, int count) {
+        // A batch needs some more chunks if names were taken
+        int chunks = count / CHUNK_SIZE + 10;
+        List<UUID> commands = IntStream.range(0, chunks)
+                .mapToObj(number -> idOf(seed + ":" + number))
+                .toList();
+        HeroCommand.RenewBatch renew = new HeroCommand.RenewBatch(commands, clock.millis());
+        return client.change(rosters.all().stream().collect(Collectors.toMap(key -> key, key -> renew)));
+    }
+
+    private static UUID idOf(String text) {
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -5,7 +5,6 @@ import static io.swagger.v3.oas.annotations.enums.ParameterIn.QUERY;
 
 import dev.dispatch.center.feed.AuditEntry.Action;
 import dev.dispatch.center.settings.CountFormat;
-import dev.dispatch.center.superhero.registry.HeroEnlistment;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.web.BadRequest;
 import dev.dispatch.center.web.HeroPath;
@@ -47,7 +46,7 @@ import org.springframework.web.server.ResponseStatusException;
 @Tag(name = "Superheroes")
 @RestController
 @RequestMapping(path = "/api/heroes", produces = MediaType.APPLICATION_JSON_VALUE)
-record HeroesApiController(HeroEnlistment heroes, HeroRegistry registry, RequestAuditor audit) {
+record HeroesApiController(HeroRegistry registry, RequestAuditor audit) {
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     private static final int MAX_KEY = 128;
     /** The description of a name is stricter than the check: it allows no joiners. */
@@ -62,7 +61,9 @@ record HeroesApiController(HeroEnlistment heroes, HeroRegistry registry, Request
         LocatedWorker hero = audit.change(
                 Action.ENLISTED,
                 name == null ? "a superhero" : name,
-                () -> name == null ? heroes.enlist() : heroes.enlist(BadRequest.ifInvalid(() -> new WorkerName(name))),
+                () -> name == null
+                        ? registry.enlist()
+                        : registry.enlist(BadRequest.ifInvalid(() -> new WorkerName(name))),
                 enlisted -> enlisted.worker().name());
         // Not a ResponseEntity: Spring would send the end of the answer in a packet of its own
         response.setHeader(
@@ -95,7 +96,7 @@ record HeroesApiController(HeroEnlistment heroes, HeroRegistry registry, Request
         return new Enlisted(audit.change(
                 Action.ENLISTED,
                 CountFormat.superheroes(body.count()),
-                () -> heroes.enlist(body.count(), key),
+                () -> registry.enlist(body.count(), key),
                 count -> CountFormat.superheroes(count)));
     }
 
@@ -207,7 +208,7 @@ record HeroesApiController(HeroEnlistment heroes, HeroRegistry registry, Request
             String name) {}
 
     record NewHeroes(
-            @Schema(requiredMode = Schema.RequiredMode.REQUIRED, example = "100") @Min(1) @Max(HeroEnlistment.MAX_BATCH)
+            @Schema(requiredMode = Schema.RequiredMode.REQUIRED, example = "100") @Min(1) @Max(HeroRegistry.MAX_BATCH)
             int count) {}
 
     record Enlisted(int enlisted) {}

@@ -3,7 +3,7 @@ package dev.dispatch.center.superhero.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.superhero.Turn;
-import dev.dispatch.center.superhero.registry.HeroEnlistment;
+import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.superhero.registry.PlannedTerminations;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.grid.registry.LocatedWorker;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** The page of one superhero in states that are hard to reach through the running program. */
 @CenterTest
 @Slow
-record HeroSectionTests(TemplateRenderer templates, HeroEnlistment registry, PlannedTerminations terminations) {
+record HeroSectionTests(TemplateRenderer templates, HeroRegistry registry, PlannedTerminations terminations) {
     @Test
     void fallenHeroShowsTimeAndTurns() {
         Instant fell = Instant.parse("2030-01-02T03:04:05Z");

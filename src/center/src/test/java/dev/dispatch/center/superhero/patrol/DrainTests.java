@@ -31,7 +31,7 @@ class DrainTests {
         List<TestCenter> centers = cluster.start("Gotham", "Metropolis", "Capitol");
         TestCenter gotham = centers.get(0); // the master of Hazelcast
         TestCenter capitol = centers.get(2);
-        gotham.heroes().enlist(300);
+        gotham.registry().enlist(300);
         cluster.patrol(TURN);
 
         capitol.setDrained(gotham, true);
@@ -67,7 +67,7 @@ class DrainTests {
         gotham.setDrained(gotham, false);
         cluster.awaitSafe();
 
-        gotham.heroes().enlist(300);
+        gotham.registry().enlist(300);
         gotham.crash();
 
         cluster.awaitSize(1);
@@ -78,7 +78,7 @@ class DrainTests {
     void lastActiveCenterHandsItsHeroesToADrainedOneWhenItLeaves() {
         TestCenter gotham = cluster.start("Gotham", "Metropolis").get(0);
         TestCenter metropolis = cluster.center("Metropolis");
-        gotham.heroes().enlist(300);
+        gotham.registry().enlist(300);
         gotham.setDrained(metropolis, true);
         assertThat(gotham.centers()
                         .instances()
@@ -96,7 +96,7 @@ class DrainTests {
     void drainEndsWhenTheOnlyOtherActiveCenterCrashes() {
         TestCenter gotham = cluster.start("Gotham", "Metropolis").get(0);
         TestCenter metropolis = cluster.center("Metropolis");
-        gotham.heroes().enlist(300);
+        gotham.registry().enlist(300);
         var partitions = (InternalPartitionServiceImpl) Accessors.getPartitionService(gotham.hazelcast());
         partitions.pauseMigration();
         gotham.centers().instances().control().setDrained(gotham.centers().all().get(0), true);
@@ -141,7 +141,7 @@ class DrainTests {
         List<TestCenter> centers = cluster.start("Gotham", "Metropolis");
         TestCenter gotham = centers.get(0);
         TestCenter metropolis = centers.get(1);
-        gotham.heroes().enlist(300);
+        gotham.registry().enlist(300);
         gotham.setDrained(metropolis, true);
 
         cluster.split(metropolis);
@@ -170,7 +170,7 @@ class DrainTests {
         List<TestCenter> centers = cluster.start("Gotham", "Metropolis");
         TestCenter gotham = centers.get(0);
         TestCenter metropolis = centers.get(1);
-        gotham.heroes().enlist(300);
+        gotham.registry().enlist(300);
         var partitions = (InternalPartitionServiceImpl) Accessors.getPartitionService(gotham.hazelcast());
         partitions.onDemoteRequest(metropolis.hazelcast().getCluster().getLocalMember());
 

@@ -23,7 +23,7 @@ class FailoverTests extends SharedClusterTest {
 
     @Test
     void heroesOfACrashedCenterContinueElsewhere() {
-        gotham.heroes().enlist(200);
+        gotham.registry().enlist(200);
         cluster.patrol(TURN.multipliedBy(2).plusSeconds(1));
         Map<String, WorkerSnapshot> before = gotham.workers();
         Set<String> moving = gotham.namesIn("Metropolis");
@@ -69,7 +69,7 @@ class FailoverTests extends SharedClusterTest {
 
     @Test
     void joiningCenterGetsItsShareOfHeroesAndReturnsThemWhenItLeaves() {
-        gotham.heroes().enlist(400);
+        gotham.registry().enlist(400);
         cluster.patrol(Duration.ofSeconds(1));
 
         TestCenter newcomer = cluster.start("Star City");
@@ -96,7 +96,7 @@ class FailoverTests extends SharedClusterTest {
 
     @Test
     void takeoverIsIncompleteWhenPrimaryAndBackupAreLost() {
-        gotham.heroes().enlist(100);
+        gotham.registry().enlist(100);
         cluster.patrol(Duration.ofSeconds(1));
         assertThat(gotham.bean(PatrolLoop.class).askOthers()).succeedsWithin(Duration.ofSeconds(30));
 
@@ -120,7 +120,7 @@ class FailoverTests extends SharedClusterTest {
 
     @Test
     void noHeroIsLostWhenACenterJoinsAndLeavesUnderLoad() throws Exception {
-        gotham.heroes().enlist(500);
+        gotham.registry().enlist(500);
         Set<String> expected = ConcurrentHashMap.newKeySet();
         AtomicBoolean stop = new AtomicBoolean();
         Thread load = new Thread(() -> {

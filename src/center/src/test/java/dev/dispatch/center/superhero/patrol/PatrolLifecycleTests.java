@@ -89,7 +89,7 @@ class PatrolLifecycleTests extends SharedClusterTest {
     void latenessOfATakeoverIncludesTheTimeOfItsBeat() {
         TestCenter newcomer = cluster.start("Star City");
         cluster.awaitSafe();
-        gotham.heroes().enlist(400);
+        gotham.registry().enlist(400);
         cluster.patrol(Duration.ofSeconds(1));
         cluster.awaitSafe();
         newcomer.crash();
@@ -232,14 +232,14 @@ class PatrolLifecycleTests extends SharedClusterTest {
 
     /** Enlists heroes at all centers. Returns how many of them are at Gotham. */
     private int enlistAtGotham() {
-        gotham.heroes().enlist(100);
+        gotham.registry().enlist(100);
         return gotham.namesIn("Gotham").size();
     }
 
     @Test
     void rosterThatFailsIsCountedAndTheOthersAreReported() {
         TestCenter center = single.start("Gotham");
-        center.heroes().enlist(1_000); // so many that no roster is empty
+        center.registry().enlist(1_000); // so many that no roster is empty
         single.patrol(Duration.ofSeconds(1));
         int failing = center.hazelcast()
                 .<Integer, Roster>getMap("rosters")

@@ -26,7 +26,7 @@ class SlowRebalanceTests {
         TestCenter capitol = cluster.start("Capitol");
         cluster.awaitSize(2);
         gotham.setDrained(capitol, true);
-        gotham.heroes().enlist(500);
+        gotham.registry().enlist(500);
         cluster.patrol(Duration.ofSeconds(1));
         List<Takeover> takeovers = capitol.events(Takeover.class);
         Semaphore migrations = limitMigrations(gotham);

@@ -41,7 +41,7 @@ class SplitTests {
     void bothHalvesContinueAndMerge() {
         TestCenter gotham = cluster.start("Gotham", "Metropolis", "Capitol").get(0);
         TestCenter capitol = cluster.center("Capitol");
-        gotham.heroes().enlist(200);
+        gotham.registry().enlist(200);
         List<String> names = List.copyOf(gotham.everybody().keySet());
         cluster.patrol(Duration.ofSeconds(4));
         cluster.awaitSafe();

@@ -6,7 +6,6 @@ import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.feed.EventFeed;
 import dev.dispatch.center.feed.FeedEvent;
-import dev.dispatch.center.superhero.registry.HeroEnlistment;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.registry.LocatedWorker;
@@ -121,14 +120,9 @@ public final class TestCenter {
         return bean(HeroRegistry.class);
     }
 
-    /** Enlists heroes. */
-    public HeroEnlistment heroes() {
-        return bean(HeroEnlistment.class);
-    }
-
     public void enlist(String... names) {
         for (String name : names) {
-            heroes().enlist(new WorkerName(name));
+            registry().enlist(new WorkerName(name));
         }
     }
 

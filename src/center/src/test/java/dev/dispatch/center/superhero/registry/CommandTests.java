@@ -79,7 +79,7 @@ class CommandTests extends SharedClusterTest {
         List<TestCenter> centers = cluster.centers();
         CompletableFuture<String> start = new CompletableFuture<>();
         List<CompletableFuture<LocatedWorker>> attempts = IntStream.range(0, CLIENTS)
-                .mapToObj(client -> centers.get(client % centers.size()).heroes())
+                .mapToObj(client -> centers.get(client % centers.size()).registry())
                 .map(registry -> start.thenApplyAsync(
                         name -> registry.enlist(new WorkerName(name)), task -> new Thread(task).start()))
                 .toList();
@@ -99,15 +99,15 @@ class CommandTests extends SharedClusterTest {
 
     @Test
     void smallBatchGetsNamesWithoutNumbersWhileTheyAreFree() {
-        gotham.heroes().enlist(60);
+        gotham.registry().enlist(60);
 
         assertThat(gotham.everybody().keySet()).hasSize(60).noneMatch(name -> name.matches(".*\\d"));
         for (int batch = 0; batch < 12; batch++) {
-            assertThat(gotham.heroes().enlist(1_000)).isEqualTo(1_000);
+            assertThat(gotham.registry().enlist(1_000)).isEqualTo(1_000);
         }
         assertThat(gotham.registry().count()).isEqualTo(12_060);
-        assertThatThrownBy(() -> gotham.heroes().enlist(0)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> gotham.heroes().enlist(1_000_001)).hasMessageContaining("1,000,000");
+        assertThatThrownBy(() -> gotham.registry().enlist(0)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> gotham.registry().enlist(1_000_001)).hasMessageContaining("1,000,000");
     }
 
     @Test
@@ -117,19 +117,19 @@ class CommandTests extends SharedClusterTest {
         List<HeroEvent> others = metropolis.events(HeroEvent.class);
 
         for (int request = 0; request < 3; request++) {
-            assertThat(gotham.heroes().enlist(300, "key")).isEqualTo(300);
-            assertThat(metropolis.heroes().enlist(300, "key")).isEqualTo(300);
+            assertThat(gotham.registry().enlist(300, "key")).isEqualTo(300);
+            assertThat(metropolis.registry().enlist(300, "key")).isEqualTo(300);
             cluster.pass(Duration.ofSeconds(100)); // less than a batch is remembered after its last request
         }
         assertThat(gotham.registry().count()).isEqualTo(300);
         assertThat(events).containsExactly(new HeroEvent.BatchEnlisted(300, "Gotham"));
 
-        gotham.heroes().enlist(300, "other key");
-        gotham.heroes().enlist(200, "key"); // another count is another batch
-        gotham.heroes().enlist(200);
-        gotham.heroes().enlist(200);
+        gotham.registry().enlist(300, "other key");
+        gotham.registry().enlist(200, "key"); // another count is another batch
+        gotham.registry().enlist(200);
+        gotham.registry().enlist(200);
         cluster.pass(Duration.ofMinutes(3));
-        gotham.heroes().enlist(300, "key");
+        gotham.registry().enlist(300, "key");
         assertThat(gotham.registry().count()).isEqualTo(1_500);
         assertThat(events).hasSize(6);
         assertThat(others).isEmpty();
@@ -138,7 +138,7 @@ class CommandTests extends SharedClusterTest {
     @Test
     void batchThatFailedGoesOnThoughEachChunkTakesLong() {
         AtomicInteger calls = new AtomicInteger();
-        HeroEnlistment slow = registry(gotham.bean(HeapCapacity.class), () -> {
+        HeroRegistry slow = registry(gotham.bean(HeapCapacity.class), () -> {
             cluster.pass(Duration.ofSeconds(30));
             // the first call and then every other one recalls the batch
             if (calls.incrementAndGet() == 6) {
@@ -165,7 +165,7 @@ class CommandTests extends SharedClusterTest {
                 return 350L * HeroRegistry.BYTES_PER_COPY;
             }
         };
-        HeroEnlistment full = registry(capacity, cluster.clock());
+        HeroRegistry full = registry(capacity, cluster.clock());
 
         assertThat(full.enlist(300, "key")).isEqualTo(300);
         assertThat(full.enlist(300, "key")).isEqualTo(300);
@@ -179,7 +179,7 @@ class CommandTests extends SharedClusterTest {
         gotham.enlist("Batman");
         gotham.registry().terminate("Batman");
 
-        LocatedWorker answer = gotham.heroes().enlist(new WorkerName("Batman"));
+        LocatedWorker answer = gotham.registry().enlist(new WorkerName("Batman"));
 
         assertThat(gotham.registry().find("Batman")).contains(answer);
         assertThat(answer.worker().enlistedAt()).isEqualTo(cluster.now() + 1);
@@ -187,7 +187,7 @@ class CommandTests extends SharedClusterTest {
 
     @Test
     void centerThatHasLeftRefusesCommands() {
-        HeroEnlistment registry = gotham.heroes();
+        HeroRegistry registry = gotham.registry();
         gotham.leave();
 
         assertThatThrownBy(() -> registry.enlist(new WorkerName("Batman")))
@@ -195,15 +195,14 @@ class CommandTests extends SharedClusterTest {
                 .hasMessageContaining("leaving");
     }
 
-    private HeroEnlistment registry(HeapCapacity capacity, InstantSource clock) {
-        HeroRegistry workers = new HeroRegistry(
+    private HeroRegistry registry(HeapCapacity capacity, InstantSource clock) {
+        return new HeroRegistry(
                 gotham.bean(Rosters.class),
                 gotham.bean(HeroRosterClient.class),
                 capacity,
                 gotham.bean(TurnRules.class),
                 clock,
                 event -> {});
-        return new HeroEnlistment(workers, gotham.centers().instances(), event -> {});
     }
 
     private static String nameAt(TestCenter center, Rosters rosters) {

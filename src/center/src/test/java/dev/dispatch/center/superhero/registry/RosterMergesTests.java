@@ -30,7 +30,7 @@ class RosterMergesTests extends SharedClusterTest {
 
     @Test
     void mergeGoesOnAfterErrors() {
-        gotham.heroes().enlist(100);
+        gotham.registry().enlist(100);
         while (gotham.hazelcast().getMap(PlannedTerminations.MAP).localKeySet().isEmpty()) {
             assertThat(gotham.bean(PlannedTerminations.class).plan(WorkerSelection.matching("")))
                     .isPresent();

@@ -80,7 +80,7 @@ class TerminationTests extends SharedClusterTest {
         List<PlannedTermination> undone = Stream.generate(() -> plan(WorkerSelection.named(List.of("Batman"))))
                 .limit(8)
                 .toList();
-        gotham.heroes().enlist(50);
+        gotham.registry().enlist(50);
         PlannedTermination plan = plan(new WorkerSelection(List.of(), "", cluster.now()));
         TestCenter owner = owner(plan);
         cluster.awaitSafe();

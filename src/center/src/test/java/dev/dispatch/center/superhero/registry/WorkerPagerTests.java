@@ -35,7 +35,7 @@ class WorkerPagerTests extends SharedClusterTest {
                 gotham.bean(HeroRosterClient.class),
                 Superhero.SORT_KEYS,
                 new Semaphore(HEROES));
-        gotham.heroes().enlist(HEROES);
+        gotham.registry().enlist(HEROES);
         for (int turn = 0; turn < 3; turn++) {
             cluster.pass(Duration.ofSeconds(4));
             cluster.beat();

@@ -23,7 +23,7 @@ class HistoryTests extends SharedClusterTest {
 
     @Test
     void samplesOutliveTheirCenterForFifteenMinutes() {
-        gotham.heroes().enlist(300);
+        gotham.registry().enlist(300);
         cluster.patrol(Duration.ofMillis(500));
         sampleWindows(4);
         History history = gotham.bean(History.class);
@@ -46,7 +46,7 @@ class HistoryTests extends SharedClusterTest {
 
     @Test
     void totalHoldsWhenAWindowEndsBetweenACrashAndTheTakeover() {
-        gotham.heroes().enlist(300);
+        gotham.registry().enlist(300);
         cluster.patrol(Duration.ofMillis(500));
         sampleWindows(1);
         cluster.awaitSafe();

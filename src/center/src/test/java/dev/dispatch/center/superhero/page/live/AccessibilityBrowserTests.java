@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.superhero.page.live.TestStompClient.Pushes;
-import dev.dispatch.center.superhero.registry.HeroEnlistment;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.superhero.registry.PlannedTerminations;
 import dev.dispatch.center.web.CenterTest;
@@ -33,8 +32,7 @@ class AccessibilityBrowserTests {
             "Barrier " + "\u05d0\u05d1\u05d2\u05d3 ".repeat(11).strip(),
             "Barrier " + "\ud83e\uddb8".repeat(50));
 
-    private final HeroEnlistment registry;
-    private final HeroRegistry workers;
+    private final HeroRegistry registry;
     private final PlannedTerminations terminations;
 
     @AutoClose
@@ -42,13 +40,8 @@ class AccessibilityBrowserTests {
 
     private final int port;
 
-    AccessibilityBrowserTests(
-            @LocalServerPort int port,
-            HeroEnlistment registry,
-            HeroRegistry workers,
-            PlannedTerminations terminations) {
+    AccessibilityBrowserTests(@LocalServerPort int port, HeroRegistry registry, PlannedTerminations terminations) {
         this.registry = registry;
-        this.workers = workers;
         this.terminations = terminations;
         this.port = port;
         this.browser = Browser.open(port);
@@ -68,7 +61,7 @@ class AccessibilityBrowserTests {
                 .plan(WorkerSelection.named(LONG_NAMES.subList(0, 1)))
                 .orElseThrow();
         browser.awaitText("#heroes tr.ending .fate", "Terminating in");
-        workers.terminate("Barrier");
+        registry.terminate("Barrier");
         browser.awaitText("#heroes tr.gone .fate", "no longer listed");
         pause();
         terminations.undo(plan.id());

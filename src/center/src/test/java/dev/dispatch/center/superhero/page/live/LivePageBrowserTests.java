@@ -3,7 +3,6 @@ package dev.dispatch.center.superhero.page.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.center.superhero.registry.HeroEnlistment;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.grid.roster.WorkerName;
@@ -27,14 +26,12 @@ class LivePageBrowserTests {
             document.getElementById("held").textContent = "Updates on hold";
             """;
 
-    private final HeroEnlistment registry;
-    private final HeroRegistry workers;
+    private final HeroRegistry registry;
     private final Browser browser;
 
     @Autowired
-    LivePageBrowserTests(@LocalServerPort int port, HeroEnlistment registry, HeroRegistry workers) {
+    LivePageBrowserTests(@LocalServerPort int port, HeroRegistry registry) {
         this.registry = registry;
-        this.workers = workers;
         this.browser = Browser.open(port);
     }
 
@@ -211,8 +208,8 @@ class LivePageBrowserTests {
 
         browser.click("[popovertarget=terminate-chosen]");
         browser.awaitText("#terminate-chosen", "This terminates 1 superhero.");
-        workers.terminate("Elsewhere A");
-        workers.terminate("Elsewhere B");
+        registry.terminate("Elsewhere A");
+        registry.terminate("Elsewhere B");
         browser.awaitText("#heroes", "No matching superheroes");
         assertThat(browser.consoleMessages()).isEmpty();
     }
@@ -228,7 +225,7 @@ class LivePageBrowserTests {
         assertThat(browser.find("#heroes tbody tr:first-child th").getText()).isEqualTo("Held B");
         // again, because a pointer that rests for 15 s counts as gone, and the rows may have shifted
         browser.pointAt("#heroes tbody tr:first-child td");
-        workers.terminate("Held C");
+        registry.terminate("Held C");
         browser.awaitText("#heroes tbody tr.gone th", "no longer listed");
 
         browser.pointAt("h1");
@@ -237,7 +234,7 @@ class LivePageBrowserTests {
         assertThat(browser.find("#held").getText()).isEmpty();
 
         browser.pointAt("#heroes tbody tr:first-child th");
-        workers.terminate("Held A");
+        registry.terminate("Held A");
         browser.awaitText("#heroes tbody tr.gone th", "no longer listed");
         browser.run("const now = performance.now(); performance.now = () => now + 15001");
         browser.awaitNone("#heroes tbody tr.gone");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.superhero.page.live.TestStompClient.Pushes;
-import dev.dispatch.center.superhero.registry.HeroEnlistment;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.superhero.registry.PlannedTerminations;
 import dev.dispatch.center.web.CenterTest;
@@ -29,15 +28,13 @@ class PushTests {
     private static final Pattern STREAM =
             Pattern.compile("(?s)<turbo-stream [^>]*target=\"([^\"]+)\"><template>(.*?)</template></turbo-stream>");
 
-    private final HeroEnlistment registry;
-    private final HeroRegistry workers;
+    private final HeroRegistry registry;
     private final MeterRegistry meters;
     private final TestStompClient client;
     private final TestStompClient other;
 
-    PushTests(@LocalServerPort int port, HeroEnlistment registry, HeroRegistry workers, MeterRegistry meters) {
+    PushTests(@LocalServerPort int port, HeroRegistry registry, MeterRegistry meters) {
         this.registry = registry;
-        this.workers = workers;
         this.meters = meters;
         this.client = new TestStompClient(port);
         this.other = new TestStompClient(port);
@@ -92,7 +89,7 @@ class PushTests {
                 .doesNotContain("<thead", "caption");
         assertThat(hero.nextUpdate()).contains("<dt>Turns</dt><dd>1</dd>");
 
-        workers.terminate("Row & One");
+        registry.terminate("Row & One");
         await().until(() -> hero.received().stream().anyMatch(push -> push.contains("Terminated at")));
     }
 

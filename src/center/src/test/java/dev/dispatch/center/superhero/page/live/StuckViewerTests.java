@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.superhero.page.live.TestStompClient.Pushes;
-import dev.dispatch.center.superhero.registry.HeroEnlistment;
+import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Slow;
@@ -18,7 +18,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 
 @CenterTest
 @Slow
-record StuckViewerTests(@LocalServerPort int port, HeroEnlistment registry, MeterRegistry meters) {
+record StuckViewerTests(@LocalServerPort int port, HeroRegistry registry, MeterRegistry meters) {
     private static final int STUCK = 20;
     private static final int HEROES = 1000;
     private static final List<String> TOPICS =

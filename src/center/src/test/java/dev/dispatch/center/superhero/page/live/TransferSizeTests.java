@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.superhero.page.history.GeneratedHistory;
 import dev.dispatch.center.superhero.page.history.History;
-import dev.dispatch.center.superhero.registry.HeroEnlistment;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.grid.roster.WorkerName;
@@ -40,7 +39,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 /** The compressed size of a page with 50 heroes, its scripts, and its pushes. */
 @CenterTest
 @Slow
-record TransferSizeTests(@LocalServerPort int port, HeroEnlistment registry, HeroRegistry workers, History history) {
+record TransferSizeTests(@LocalServerPort int port, HeroRegistry registry, History history) {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final Pattern LOADED =
             Pattern.compile("(?:src|rel=\"(?:stylesheet|icon)\"[^>]* href)=\"(/[^\"]+)\"");
@@ -51,7 +50,7 @@ record TransferSizeTests(@LocalServerPort int port, HeroEnlistment registry, Her
 
     @BeforeEach
     void enlist() {
-        while (workers.count() < 50) {
+        while (registry.count() < 50) {
             registry.enlist();
         }
         GeneratedHistory.fill(

@@ -2,7 +2,7 @@ package dev.dispatch.center.superhero.page.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.center.superhero.registry.HeroEnlistment;
+import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.superhero.registry.PlannedTerminations;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.grid.roster.WorkerName;
@@ -19,7 +19,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 /** The page while another user plans and undoes terminations, in a real browser. */
 @NeedsBrowser
 @CenterTest
-record UndoBrowserTests(@LocalServerPort int port, HeroEnlistment registry, PlannedTerminations terminations) {
+record UndoBrowserTests(@LocalServerPort int port, HeroRegistry registry, PlannedTerminations terminations) {
     /** Stops the page's clock, so that a resting pointer holds the table for as long as the test takes. */
     private static final String HOLD_FOREVER = "const now = performance.now(); performance.now = () => now;";
 

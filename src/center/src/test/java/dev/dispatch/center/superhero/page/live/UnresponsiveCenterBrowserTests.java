@@ -3,7 +3,7 @@ package dev.dispatch.center.superhero.page.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.center.superhero.registry.HeroEnlistment;
+import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Browser;
@@ -25,7 +25,7 @@ import org.springframework.web.socket.messaging.SubProtocolWebSocketHandler;
 @NeedsBrowser
 @CenterTest
 record UnresponsiveCenterBrowserTests(
-        @LocalServerPort int port, HeroEnlistment registry, SubProtocolWebSocketHandler sockets) {
+        @LocalServerPort int port, HeroRegistry registry, SubProtocolWebSocketHandler sockets) {
     /** One after the other, they would keep the page busy for longer than the browser waits here. */
     private static final int SILENT_CENTERS = 25;
 

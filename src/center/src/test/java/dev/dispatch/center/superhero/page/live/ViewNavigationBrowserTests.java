@@ -2,7 +2,7 @@ package dev.dispatch.center.superhero.page.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.center.superhero.registry.HeroEnlistment;
+import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Browser;
@@ -16,12 +16,12 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 @NeedsBrowser
 @CenterTest
 class ViewNavigationBrowserTests {
-    private final HeroEnlistment registry;
+    private final HeroRegistry registry;
 
     @AutoClose
     private final Browser browser;
 
-    ViewNavigationBrowserTests(@LocalServerPort int port, HeroEnlistment registry) {
+    ViewNavigationBrowserTests(@LocalServerPort int port, HeroRegistry registry) {
         this.registry = registry;
         this.browser = Browser.open(port);
     }
