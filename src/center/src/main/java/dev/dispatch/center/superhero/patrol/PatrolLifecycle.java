@@ -8,6 +8,7 @@ import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.TaskFailures;
 import dev.dispatch.grid.member.LifecyclePhase;
+import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.time.Loop;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import org.springframework.stereotype.Component;
 class PatrolLifecycle implements SmartLifecycle {
     private final HazelcastInstance hazelcast;
     private final Gate gate;
+    private final Rosters rosters;
     private final PatrolLoop loop;
     private final PlannedTerminations terminations;
     private final TaskFailures failures;
@@ -35,6 +37,7 @@ class PatrolLifecycle implements SmartLifecycle {
     PatrolLifecycle(
             HazelcastInstance hazelcast,
             Instances instances,
+            Rosters rosters,
             PatrolLoop loop,
             PlannedTerminations terminations,
             DispatchProperties properties,
@@ -42,6 +45,7 @@ class PatrolLifecycle implements SmartLifecycle {
             TaskFailures failures) {
         this.hazelcast = hazelcast;
         this.gate = instances.gate();
+        this.rosters = rosters;
         this.loop = loop;
         this.terminations = terminations;
         this.failures = failures;
@@ -54,7 +58,7 @@ class PatrolLifecycle implements SmartLifecycle {
 
     @Override
     public void start() {
-        gate.setFreezeCheck(freezeDetector.watch(hazelcast, loop::askOthers));
+        gate.setFreezeCheck(freezeDetector.watch(hazelcast, rosters::askOthers));
         tasks = List.of(
                 repeat("beat", this::beat, () -> untilNextBeat(loop.untilDue(), beat)),
                 repeat("sweep", loop::sweep, () -> sweep),

@@ -166,10 +166,6 @@ class PatrolLoop {
         return due.plus(due.dividedBy(100));
     }
 
-    boolean isAnswered() {
-        return inFlight.get() == 0;
-    }
-
     /** Asks the rosters for deadlines that are new since their last report. Does not block. */
     CompletionStage<?> sweep() {
         return rosters.sweep(rosters.own()).thenAccept(dueRosters::update).whenComplete((done, failure) -> {
@@ -177,10 +173,6 @@ class PatrolLoop {
                 sweepFailures.handleError(failure);
             }
         });
-    }
-
-    CompletionStage<?> askOthers() {
-        return rosters.askOthers();
     }
 
     /** Publishes falls and completed takeovers, and reports the status of this center to all centers. */

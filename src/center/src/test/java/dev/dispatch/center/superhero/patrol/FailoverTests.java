@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.testing.Slow;
@@ -98,16 +99,14 @@ class FailoverTests extends SharedClusterTest {
     void takeoverIsIncompleteWhenPrimaryAndBackupAreLost() {
         gotham.registry().enlist(100);
         cluster.patrol(Duration.ofSeconds(1));
-        assertThat(gotham.bean(PatrolLoop.class).askOthers()).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(gotham.bean(Rosters.class).askOthers()).succeedsWithin(Duration.ofSeconds(30));
 
         // at the same time: a new backup would exist within a second
         List.of(cluster.center("Metropolis"), cluster.center("Capitol")).parallelStream()
                 .forEach(TestCenter::crash);
         await().until(() -> gotham.centers().all().size() == 1);
         assertThat(gotham.workers()).hasSizeLessThan(100);
-        assertThat(gotham.bean(PatrolLoop.class).askOthers())
-                .as("there are none")
-                .isCompletedExceptionally();
+        assertThat(gotham.bean(Rosters.class).askOthers()).as("there are none").isCompletedExceptionally();
         cluster.patrol(Duration.ofSeconds(1));
         cluster.pass(Duration.ofSeconds(2));
 

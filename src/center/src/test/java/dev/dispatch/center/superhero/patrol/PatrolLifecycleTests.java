@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -74,14 +75,17 @@ class PatrolLifecycleTests extends SharedClusterTest {
 
     @Test
     void membershipIsConfirmedAgainAfterAFailure() {
-        FailingLoop loop = new FailingLoop();
+        AtomicInteger questions = new AtomicInteger();
         FreezeDetector frozen = new FreezeDetector(Duration.ofSeconds(5));
-        BooleanSupplier isSuspended = frozen.watch(gotham.hazelcast(), loop::askOthers);
+        BooleanSupplier isSuspended = frozen.watch(gotham.hazelcast(), () -> {
+            questions.incrementAndGet();
+            throw new LinkageError("planted");
+        });
         frozen.startAt(System.nanoTime() - Duration.ofSeconds(4).toNanos(), Set.of());
 
         for (int beat = 1; beat <= 2; beat++) {
             assertThatThrownBy(isSuspended::getAsBoolean).hasMessage("planted");
-            assertThat(loop.questions).isEqualTo(beat);
+            assertThat(questions).hasValue(beat);
         }
     }
 
@@ -101,7 +105,7 @@ class PatrolLifecycleTests extends SharedClusterTest {
         PatrolLoop loop = new Loop(events::add, new PatrolMetrics(new SimpleMeterRegistry()), slow);
 
         loop.beat();
-        await().until(loop::isAnswered);
+        await().until(() -> TestCenter.isAnswered(loop));
         cluster.pass(Duration.ofSeconds(2));
         loop.report();
 
@@ -115,6 +119,7 @@ class PatrolLifecycleTests extends SharedClusterTest {
         return new PatrolLifecycle(
                 gotham.hazelcast(),
                 gotham.centers().instances(),
+                gotham.bean(Rosters.class),
                 loop,
                 gotham.bean(PlannedTerminations.class),
                 gotham.bean(DispatchProperties.class),
@@ -142,8 +147,6 @@ class PatrolLifecycleTests extends SharedClusterTest {
     }
 
     private final class FailingLoop extends Loop {
-        int questions;
-
         FailingLoop() {
             super(event -> {}, gotham.bean(PatrolMetrics.class));
         }
@@ -162,12 +165,6 @@ class PatrolLifecycleTests extends SharedClusterTest {
         void report() {
             throw new IllegalStateException("planted");
         }
-
-        @Override
-        CompletionStage<?> askOthers() {
-            questions++;
-            throw new LinkageError("planted");
-        }
     }
 
     @Test
@@ -178,7 +175,7 @@ class PatrolLifecycleTests extends SharedClusterTest {
         };
         PatrolLoop loop = new Loop(failing, gotham.bean(PatrolMetrics.class));
         loop.beat();
-        await().until(loop::isAnswered);
+        await().until(() -> TestCenter.isAnswered(loop));
 
         assertThatThrownBy(loop::report).hasMessage("planted");
 
@@ -200,7 +197,7 @@ class PatrolLifecycleTests extends SharedClusterTest {
         });
 
         loop.beat();
-        await().until(loop::isAnswered);
+        await().until(() -> TestCenter.isAnswered(loop));
 
         assertThat(gotham.failures("beat")).isEqualTo(before + 1);
     }
@@ -218,7 +215,7 @@ class PatrolLifecycleTests extends SharedClusterTest {
 
         assertThatThrownBy(loop::beat).hasMessage("planted");
 
-        assertThat(loop.isAnswered()).isTrue();
+        assertThat(TestCenter.isAnswered(loop)).isTrue();
         Duration beat = gotham.bean(CenterProperties.class).patrol().beat();
         assertThat(PatrolLifecycle.untilNextBeat(loop.untilDue(), beat))
                 .as("no beat in between")

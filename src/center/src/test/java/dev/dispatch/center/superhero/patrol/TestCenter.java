@@ -18,9 +18,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +33,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /** A center of a {@link TestCluster}. */
 public final class TestCenter {
@@ -154,7 +157,13 @@ public final class TestCenter {
     /** One beat, with its answer. */
     public void beat() {
         loop.beat();
-        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).until(loop::isAnswered);
+        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).until(() -> isAnswered(loop));
+    }
+
+    /** Whether all beats of a loop have their answers. */
+    static boolean isAnswered(PatrolLoop loop) {
+        Object inFlight = Objects.requireNonNull(ReflectionTestUtils.getField(loop, "inFlight"));
+        return ((AtomicInteger) inFlight).get() == 0;
     }
 
     /** One sweep, with its answer. */
