@@ -34,6 +34,7 @@ class ArchitectureTest {
             "center.web.api",
             "center.superhero.page",
             "center.superhero.page.live",
+            "center.operations.workarounds",
             "center.operations");
 
     /** What packages further up may not depend on, with the only packages that may. */

@@ -1,9 +1,9 @@
 package dev.dispatch.center.operations;
 
-import dev.dispatch.center.UnreadLog;
 import dev.dispatch.center.cluster.BackupSafety;
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.cluster.LocalCenter;
+import dev.dispatch.center.operations.workarounds.UnreadLog;
 import dev.dispatch.center.superhero.patrol.PatrolMetrics;
 import dev.dispatch.center.superhero.roster.TurnReport.Lateness;
 import dev.dispatch.grid.cluster.AloneCheck;

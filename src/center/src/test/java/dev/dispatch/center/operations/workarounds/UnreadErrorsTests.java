@@ -1,4 +1,4 @@
-package dev.dispatch.center;
+package dev.dispatch.center.operations.workarounds;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

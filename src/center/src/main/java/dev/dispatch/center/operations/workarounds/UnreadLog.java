@@ -1,4 +1,4 @@
-package dev.dispatch.center;
+package dev.dispatch.center.operations.workarounds;
 
 import ch.qos.logback.classic.AsyncAppender;
 import ch.qos.logback.classic.Level;

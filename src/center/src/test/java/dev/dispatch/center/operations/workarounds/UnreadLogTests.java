@@ -1,4 +1,4 @@
-package dev.dispatch.center;
+package dev.dispatch.center.operations.workarounds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

@@ -1,4 +1,4 @@
-package dev.dispatch.center;
+package dev.dispatch.center.operations.workarounds;
 
 import java.io.OutputStream;
 import java.io.PrintStream;
