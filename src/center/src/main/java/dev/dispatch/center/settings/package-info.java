@@ -1,4 +1,4 @@
-/** The settings that only a center has, and its words in the messages of the engine. */
+/** The settings that only a center has, and its words in messages. */
 @NullMarked
 package dev.dispatch.center.settings;
 

@@ -9,11 +9,12 @@ import java.util.Objects;
 import java.util.function.ToLongFunction;
 
 /**
- * The state of a hero. Rosters, the store, the sort orders, the API and the page follow from this definition.
- * CONTRIBUTING.md says how to add a number.
+ * The state of a hero. {@link TurnRules} decides how it changes. The columns of the store, the sort orders, the API and
+ * the page derive from this record; CONTRIBUTING.md says how to add a number to it.
  *
- * <p>Rosters keep the components as rows of one array, so no copy or merge can forget a number. The order of components
- * and constants is part of the protocol.
+ * <p>A roster does not keep these objects. It keeps the components of each hero as a row in one array of numbers, so no
+ * copy or merge can forget a number. Centers send these rows to each other, so the order of the components and of the
+ * constants must not change.
  *
  * @param health whole points, at most 100; a hero without health falls
  */
@@ -21,21 +22,21 @@ public record Superhero(int health, Activity activity, int fightsWon, int fights
     /** The length of the row in which a roster keeps a hero: one number for each component. */
     public static final int WIDTH = 5;
 
-    /** The components in the order of the row, and then what derives from them. */
+    /** The numbers by which heroes can be sorted: the components in the order of the row, and then derived numbers. */
     public static final SortKeys<Superhero> SORT_KEYS = sortKeys();
 
     public static final int FULL_HEALTH = 100;
 
     private static final Activity[] ACTIVITIES = Activity.values();
 
-    /** Accepts an activity that only newer centers know. */
+    /** An activity that only newer centers know arrives as null, and counts as resting. */
     public Superhero {
         activity = Objects.requireNonNullElse(activity, Activity.RESTING);
     }
 
     /**
-     * What a hero did in its last turn; a new hero is resting. Rosters keep the place of a constant, so new ones come
-     * last.
+     * What a hero did in its last turn. A new hero is resting. Rosters keep the ordinal, so add new constants at the
+     * end.
      */
     public enum Activity {
         FIGHTING("Fighting Crime"),
@@ -53,7 +54,20 @@ public record Superhero(int health, Activity activity, int fightsWon, int fights
         }
     }
 
-    /** The state of a worker that is a hero. */
+    Superhero won() {
+        return new Superhero(health, Activity.FIGHTING, fightsWon + 1, fightsLost, rests);
+    }
+
+    Superhero lost(int wound) {
+        return new Superhero(health - wound, Activity.FIGHTING, fightsWon, fightsLost + 1, rests);
+    }
+
+    Superhero rested(int recovery) {
+        return new Superhero(
+                Math.min(FULL_HEALTH, health + recovery), Activity.RESTING, fightsWon, fightsLost, rests + 1);
+    }
+
+    /** Returns the state of a hero from its snapshot. The grid calls a hero a worker. */
     public static Superhero of(WorkerSnapshot worker) {
         return (Superhero) worker.state();
     }
@@ -82,20 +96,7 @@ public record Superhero(int health, Activity activity, int fightsWon, int fights
         return new SortKeys<>(Superhero.class, Collections.unmodifiableMap(numbers));
     }
 
-    Superhero won() {
-        return new Superhero(health, Activity.FIGHTING, fightsWon + 1, fightsLost, rests);
-    }
-
-    Superhero lost(int wound) {
-        return new Superhero(health - wound, Activity.FIGHTING, fightsWon, fightsLost + 1, rests);
-    }
-
-    Superhero rested(int recovery) {
-        return new Superhero(
-                Math.min(FULL_HEALTH, health + recovery), Activity.RESTING, fightsWon, fightsLost, rests + 1);
-    }
-
-    /** In parts per million; heroes without a fight sort before those without a win. */
+    /** The share of won fights, in parts per million. Heroes without a fight sort before those without a win. */
     private long winRate() {
         long fights = (long) fightsWon + fightsLost;
         return fights == 0 ? -1 : 1_000_000L * fightsWon / fights;

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One turn of a hero. Turns are not stored: a turn is a pure function of the hero, the turn's number and the rules, so
- * they can be replayed.
+ * A past turn of a hero, as the page of that hero lists it. Nobody stores turns. A turn is a pure function of the hero,
+ * the turn's number and the rules, so this class computes past turns again.
  *
  * @param number counted from 1
  * @param dueAt when the turn was due; it may have been taken later
@@ -77,8 +77,8 @@ public record Turn(int number, Instant dueAt, Outcome outcome, int health) {
     }
 
     /**
-     * Begins with a hero at full health, some turns before the last ones. Once the hero itself was at full health, the
-     * replay equals its life.
+     * Replays a life from some turns before the requested ones, and assumes full health there. That guess may be wrong,
+     * but it does no harm: from the first turn at which the real hero was at full health, the replay equals its life.
      */
     private static Superhero replay(
             String name, long enlistedAt, int count, TurnRules rules, int limit, List<Turn> turns) {

@@ -21,7 +21,12 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.server.ResponseStatusException;
 
-/** The page of the cluster, the page of a superhero and the audit trail. */
+/**
+ * Serves the page of the cluster, the page of a hero, and the audit trail.
+ *
+ * <p>The first response is the complete page. Each {@link Section} of it names a topic. The browser subscribes to these
+ * topics, and {@code LiveUpdates} then pushes what changes.
+ */
 @Page
 record PageController(Sections sections, AuditTrail trail, Cookies cookies) {
     private static final int AUDIT_ENTRIES = 100;
@@ -40,8 +45,8 @@ record PageController(Sections sections, AuditTrail trail, Cookies cookies) {
     }
 
     /**
-     * Returns the model of the table; only its topic while the registry is unavailable, so that the other sections are
-     * shown.
+     * Returns the model of the table of heroes. While the registry is unavailable, the model has only the topic. So the
+     * page still shows its other sections, and gets the table by a push.
      */
     private Map<String, Object> heroes(HeroView view) {
         Section heroes = Section.heroes(view);

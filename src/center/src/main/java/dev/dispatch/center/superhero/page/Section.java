@@ -41,82 +41,9 @@ public record Section(
             new Section("takeover", "", false, Section::takeover),
             new Section("charts", "", false, Section::charts));
 
-    private static Map<String, Object> takeover(Sections from) {
-        return Map.of(
-                "takeover",
-                from.centers()
-                        .takeoverSummary(TakeoverBanner.SHOWN)
-                        .filter(summary -> !TakeoverBanner.isPremature(
-                                summary, from.centers().all()))
-                        .map(TakeoverBanner::of)
-                        .orElse(TakeoverBanner.EMPTY));
-    }
-
-    private static Map<String, Object> charts(Sections from) {
-        HeroCount count = from.counter().latest(); // first, to share the query of the cards
-        Timeline timeline = from.history().latest();
-        return Map.of("charts", Chart.all(timeline, from.readings().take(count, timeline)));
-    }
-
-    /**
-     * The total is in this section, so that it is always the sum of the cards. The table is pushed at other moments.
-     */
-    private static Map<String, Object> centers(Sections from) {
-        // First, so that a frozen center delays both queries at once
-        CompletableFuture<Falls> falls = from.history().falls();
-        HeroCount count = from.counter().latest();
-        Gate gate = from.centers().instances().gate();
-        return Map.of(
-                "centers", CenterCard.all(from, count),
-                "total", CountFormat.superheroes(count.total()),
-                "falls", describe(falls.join()),
-                "undone", from.terminations().recentlyUndone(),
-                "unsaved", from.store().failure() != null,
-                "alone", Objects.requireNonNullElse(from.alone().warning(), ""),
-                "shortage", gate.hasEnoughInstances() ? "" : gate.shortage());
-    }
-
-    /**
-     * The text after the total, which explains why the total drops. Covers the time of the charts; empty without falls.
-     */
-    private static String describe(Falls falls) {
-        return falls.count() == 0
-                ? ""
-                : "; %s fell in the last %s"
-                        .formatted(
-                                CountFormat.number(falls.count()),
-                                TimeAxis.between(falls.firstWindow(), falls.latestWindow())
-                                        .length());
-    }
-
-    /** The latest events of some types; of all types if the set is empty. */
-    static Section events(Set<FeedEvent.Type> types) {
-        String query = types.isEmpty() ? "" : "type=" + EventTypes.join(types);
-        return new Section(
-                "events", query, false, from -> Map.of("events", from.feed().latest(EVENTS, types)));
-    }
-
-    static Section heroes(HeroView view) {
-        return new Section(
-                "heroes",
-                view.query(),
-                true,
-                from -> Map.of("heroes", HeroTable.of(view, from), "templates", from.templates()));
-    }
-
-    static Section hero(String typedName) {
-        String name = WorkerName.normalize(typedName);
-        return new Section(
-                "hero",
-                "name=" + UriUtils.encode(name, StandardCharsets.UTF_8),
-                true,
-                from -> Map.of(
-                        "hero",
-                        HeroDetails.of(name, from),
-                        "undone",
-                        from.terminations().recentlyUndone(),
-                        "centers",
-                        from.centers().all()));
+    /** The STOMP destination of its pushes. */
+    public String topic() {
+        return "/topic/" + id + (query.isEmpty() ? "" : "?" + query);
     }
 
     /**
@@ -152,8 +79,83 @@ public record Section(
         return COMMON.contains(this);
     }
 
-    /** The STOMP destination of its pushes. */
-    public String topic() {
-        return "/topic/" + id + (query.isEmpty() ? "" : "?" + query);
+    static Section heroes(HeroView view) {
+        return new Section(
+                "heroes",
+                view.query(),
+                true,
+                from -> Map.of("heroes", HeroTable.of(view, from), "templates", from.templates()));
+    }
+
+    static Section hero(String typedName) {
+        String name = WorkerName.normalize(typedName);
+        return new Section(
+                "hero",
+                "name=" + UriUtils.encode(name, StandardCharsets.UTF_8),
+                true,
+                from -> Map.of(
+                        "hero",
+                        HeroDetails.of(name, from),
+                        "undone",
+                        from.terminations().recentlyUndone(),
+                        "centers",
+                        from.centers().all()));
+    }
+
+    /** The latest events of some types; of all types if the set is empty. */
+    static Section events(Set<FeedEvent.Type> types) {
+        String query = types.isEmpty() ? "" : "type=" + EventTypes.join(types);
+        return new Section(
+                "events", query, false, from -> Map.of("events", from.feed().latest(EVENTS, types)));
+    }
+
+    /**
+     * The cards of the centers. The total of heroes is in this section too, so that it is always the sum of the cards.
+     * The table could not show that sum, because it is pushed at other moments.
+     */
+    private static Map<String, Object> centers(Sections from) {
+        // First, so that a frozen center delays both queries at once
+        CompletableFuture<Falls> falls = from.history().falls();
+        HeroCount count = from.counter().latest();
+        Gate gate = from.centers().instances().gate();
+        return Map.of(
+                "centers", CenterCard.all(from, count),
+                "total", CountFormat.superheroes(count.total()),
+                "falls", describe(falls.join()),
+                "undone", from.terminations().recentlyUndone(),
+                "unsaved", from.store().failure() != null,
+                "alone", Objects.requireNonNullElse(from.alone().warning(), ""),
+                "shortage", gate.hasEnoughInstances() ? "" : gate.shortage());
+    }
+
+    /**
+     * Returns the text after the total, which explains why the total drops. It covers the same time as the charts, and
+     * is empty if no hero fell.
+     */
+    private static String describe(Falls falls) {
+        return falls.count() == 0
+                ? ""
+                : "; %s fell in the last %s"
+                        .formatted(
+                                CountFormat.number(falls.count()),
+                                TimeAxis.between(falls.firstWindow(), falls.latestWindow())
+                                        .length());
+    }
+
+    private static Map<String, Object> takeover(Sections from) {
+        return Map.of(
+                "takeover",
+                from.centers()
+                        .takeoverSummary(TakeoverBanner.SHOWN)
+                        .filter(summary -> !TakeoverBanner.isPremature(
+                                summary, from.centers().all()))
+                        .map(TakeoverBanner::of)
+                        .orElse(TakeoverBanner.EMPTY));
+    }
+
+    private static Map<String, Object> charts(Sections from) {
+        HeroCount count = from.counter().latest(); // first, to share the query of the cards
+        Timeline timeline = from.history().latest();
+        return Map.of("charts", Chart.all(timeline, from.readings().take(count, timeline)));
     }
 }

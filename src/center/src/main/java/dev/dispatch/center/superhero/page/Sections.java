@@ -19,7 +19,8 @@ import java.util.Map;
 import org.springframework.stereotype.Component;
 
 /**
- * Queries and renders the sections of pages. Each {@link Section} reads its content from the components of this record.
+ * Reads the data of a {@link Section}, and renders it as HTML. The components of this record are the sources from which
+ * sections read.
  */
 @Component
 public record Sections(
@@ -41,16 +42,6 @@ public record Sections(
         TemplateRenderer templates) {
     private static final TemplateFunctions FUNCTIONS = new TemplateFunctions();
 
-    /** The HTML of a section, the same for every user: it holds no token. Equal models have the same HTML. */
-    public String render(Section section, Map<String, Object> model) {
-        return templates.render("sections/" + section.id(), model);
-    }
-
-    /** The HTML of the notice that a section is out of date. */
-    public String late(Section section) {
-        return templates.render("sections/late", Map.of("section", section.id()));
-    }
-
     /** The model that the template of a section needs. */
     public Map<String, Object> model(Section section) {
         Map<String, Object> model = new HashMap<>(section.content().apply(this));
@@ -59,5 +50,15 @@ public record Sections(
         model.put("curl", new CurlCommand(centers.self().url(), properties.isLoginRequired()));
         model.put("grace", PlannedTerminations.GRACE.toSeconds());
         return model;
+    }
+
+    /** The HTML of a section, the same for every user: it holds no token. Equal models have the same HTML. */
+    public String render(Section section, Map<String, Object> model) {
+        return templates.render("sections/" + section.id(), model);
+    }
+
+    /** The HTML of the notice that a section is out of date. */
+    public String late(Section section) {
+        return templates.render("sections/late", Map.of("section", section.id()));
     }
 }

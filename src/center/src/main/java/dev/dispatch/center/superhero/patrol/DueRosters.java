@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * When each roster of this center is due next, as far as it knows. These are hints: the rosters check deadlines
- * themselves. Beats overlap and complete in any order, so only the report of a roster's latest beat counts.
- * Thread-safe.
+ * Caches the next deadline of each roster of this center, so that a beat skips the rosters with nothing to do. The
+ * deadlines are only hints, because the rosters check them again. Beats overlap and complete in any order, so only the
+ * report of a roster's latest beat counts. Thread-safe.
  */
 final class DueRosters {
     /**
@@ -34,8 +34,8 @@ final class DueRosters {
     private long beats;
 
     /**
-     * Returns which of this center's rosters are due; new ones are at once. Until they answer, they are due again at
-     * the next beat.
+     * Returns the rosters that are due. A roster that is new at this center is due at once. Until a roster answers, it
+     * is due again at the next beat.
      */
     synchronized Beat takeDue(Set<Integer> own, long now, long nextBeatAt) {
         entries.keySet().retainAll(own);
@@ -69,8 +69,9 @@ final class DueRosters {
     }
 
     /**
-     * Brings deadlines forward, never back: a beat without work is harmless. A roster whose home is another center is
-     * new again: its home was merged from the other side of a split, or its first beat here failed.
+     * Applies the answers to a sweep. Deadlines only move to an earlier time, because a beat without work is harmless.
+     * A roster that names another center as its home counts as new again. That happens after the merge of a split
+     * brain, or if its first beat here has failed.
      */
     synchronized void update(Map<Integer, RosterQuery.SweepReport> reports) {
         reports.forEach((key, report) -> {

@@ -20,7 +20,10 @@ import java.util.function.Supplier;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.stereotype.Component;
 
-/** Runs beats and the other tasks of the patrol while this center is a member. No exception ends a task. */
+/**
+ * Repeats the tasks of {@link PatrolLoop}, and executes planned terminations, while this center is a member of the
+ * cluster. A task that throws an exception runs again.
+ */
 @Component
 class PatrolLifecycle implements SmartLifecycle {
     private final HazelcastInstance hazelcast;
@@ -51,7 +54,7 @@ class PatrolLifecycle implements SmartLifecycle {
         this.failures = failures;
         this.freezeDetector = new FreezeDetector(properties.cluster().failureDetection());
         this.beat = settings.patrol().beat();
-        // twice in a turn interval, so that the first turn of a new hero is not late
+        // Sweep twice in a turn interval, so that the first turn of a new hero is not late
         this.sweep = Duration.ofMillis(
                 Math.min(1_000, Math.max(20, settings.hero().turnInterval().toMillis() / 2)));
     }
@@ -102,8 +105,9 @@ class PatrolLifecycle implements SmartLifecycle {
     }
 
     /**
-     * The time to the next beat: {@code interval}, because a roster may arrive with overdue turns. An earlier beat that
-     * finds nothing due comes first if the next deadline would otherwise be missed by less than an interval.
+     * Returns the pause before the next beat. It is at most {@code interval}, even if nothing is due, because a roster
+     * with overdue turns can move here at any time. If the next deadline is one to two intervals away, the pause is
+     * shorter. That beat finds nothing due, but the beat after it meets the deadline exactly.
      */
     static Duration untilNextBeat(Duration untilDue, Duration interval) {
         boolean isBetweenBeats = untilDue.compareTo(interval) > 0 && untilDue.compareTo(interval.multipliedBy(2)) < 0;

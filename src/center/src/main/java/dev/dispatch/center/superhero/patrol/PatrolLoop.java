@@ -38,24 +38,34 @@ import org.springframework.stereotype.Component;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Takes the turns that are due in this center's rosters. A beat sends one command to the due rosters that are at home
- * and one to those that are new here, and does not wait for the answers. Missed or duplicate beats are harmless: each
- * roster checks deadlines itself.
+ * Takes the turns of the heroes that this center owns. In the article, Horde's supervisor keeps the heroes running.
+ *
+ * <p>{@link PatrolLifecycle} repeats three tasks of this class, each on its own thread:
+ *
+ * <ul>
+ *   <li>A {@linkplain #beat beat} tells the due rosters to take their turns, ten times a second by default.
+ *   <li>A {@linkplain #sweep sweep} asks the rosters for their deadlines, and so finds new heroes.
+ *   <li>A {@linkplain #report report} tells the cluster what has happened here, once a second.
+ * </ul>
+ *
+ * <p>There is no code for a failover. Each beat asks Hazelcast which rosters this center owns now, and a roster that is
+ * new here is due at once. A missed or repeated beat does no harm, because each roster checks its deadlines itself.
  */
 @Component
 class PatrolLoop {
     private static final Logger log = LoggerFactory.getLogger(PatrolLoop.class);
 
-    /** More unanswered beats would only queue up behind a member that does not answer. */
+    /** The limit of unanswered beats. More would only queue up behind a center that does not answer. */
     private static final int MAX_IN_FLIGHT = 50;
 
+    /** A takeover counts as complete when no further roster has arrived for this long. */
     private static final Duration TAKEOVER_QUIET = Duration.ofSeconds(1);
 
     private final Rosters rosters;
     private final TurnRules rules;
     private final Centers centers;
     private final InstantSource clock;
-    private final Duration beat;
+    private final Duration beatInterval;
     private final ApplicationEventPublisher events;
     private final PatrolMetrics metrics;
     private final ErrorHandler beatFailures;
@@ -82,7 +92,7 @@ class PatrolLoop {
         this.rules = rules;
         this.centers = centers;
         this.clock = clusterClock;
-        this.beat = properties.patrol().beat();
+        this.beatInterval = properties.patrol().beat();
         this.events = events;
         this.metrics = metrics;
         this.beatFailures = failures.of("beat");
@@ -91,16 +101,18 @@ class PatrolLoop {
         this.takeovers = new TakeoverAggregator(centers, migrations);
     }
 
-    /** Sends one beat to the due rosters and to those that are new on this center. Does not block. */
+    /** Tells the due rosters to take their turns. Does not wait for the answers. */
     void beat() {
         if (!centers.instances().gate().hasEnoughInstances() || inFlight.get() >= MAX_IN_FLIGHT) {
             return;
         }
         long now = clock.millis();
-        // A little before the next beat, or untilDue() would ask for one in between
-        DueRosters.Beat due = dueRosters.takeDue(rosters.own(), now, now + beat.toMillis() * 98 / 100);
+        // Until a roster answers, it is due again just before the next beat. With a later time, untilDue() would ask
+        // for a beat in between
+        DueRosters.Beat due = dueRosters.takeDue(rosters.own(), now, now + beatInterval.toMillis() * 98 / 100);
         Placement here = new Placement(centers.self().id(), centers.self().city(), Instant.ofEpochMilli(now));
         if (!due.newKeys().isEmpty()) {
+            // These rosters may have just moved here. From the list of members, they learn why
             send(due, due.newKeys(), here, centers.instances().membershipView());
         }
         if (!due.knownKeys().isEmpty()) {
@@ -109,20 +121,20 @@ class PatrolLoop {
     }
 
     /**
-     * Backups follow asynchronously, so that a slow one does not delay the next turns. Rosters that have moved away do
-     * not answer.
+     * Sends one command to some rosters, and handles their reports when they arrive. The backups follow asynchronously,
+     * so a slow backup does not delay the next turns. Rosters that have moved away do not answer.
      */
     private void send(DueRosters.Beat due, Set<Integer> keys, Placement here, @Nullable MembershipView members) {
         long start = System.nanoTime();
         CompletionStage<Map<Integer, TurnReport>> answer = rosters.submit(
                 keys, new HeroCommand.Beat(new HeroCommand.TakeTurns(here, members, rules, !rosters.areStored())));
-        inFlight.incrementAndGet(); // only now: a call that throws has no answer
+        inFlight.incrementAndGet(); // after the call, because a call that throws gets no answer
         answer.whenComplete((reports, failure) -> {
             try {
                 metrics.beats.record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
                 if (failure == null) {
                     dueRosters.complete(due, reports);
-                    // The lateness in a report ends when the beat is sent
+                    // A report measures lateness only until the beat was sent. This is the time since then
                     long beatMillis = Math.max(0, clock.millis() - here.since().toEpochMilli());
                     reports.forEach((key, report) -> count(key, report, here.since(), beatMillis));
                     if (log.isDebugEnabled()) {
@@ -139,15 +151,6 @@ class PatrolLoop {
         });
     }
 
-    /** The benchmark of a failover reads this log line. */
-    private static void logDelay(Collection<TurnReport> reports, long beatMillis) {
-        reports.stream()
-                .filter(report -> report.turns() > 0)
-                .mapToLong(report -> report.lateness().maxMillis() + beatMillis)
-                .max()
-                .ifPresent(millis -> log.debug("Finished turns up to {} ms after their deadline", millis));
-    }
-
     private void count(int key, TurnReport report, Instant now, long beatMillis) {
         metrics.count(report);
         takeovers.add(report, now.toEpochMilli(), beatMillis);
@@ -155,6 +158,15 @@ class PatrolLoop {
         if (!report.failure().isEmpty()) {
             rosterFailures.handleError(new IllegalStateException("Roster " + key + ": " + report.failure()));
         }
+    }
+
+    /** The benchmark of a failover reads this log line. */
+    private static void logDelay(Collection<TurnReport> reports, long beatMillis) {
+        reports.stream()
+                .filter(report -> report.turns() > 0)
+                .mapToLong(report -> report.lateness().maxMillis() + beatMillis)
+                .max()
+                .ifPresent(millis -> log.debug("Finished turns up to {} ms after their deadline", millis));
     }
 
     /**
@@ -166,7 +178,10 @@ class PatrolLoop {
         return due.plus(due.dividedBy(100));
     }
 
-    /** Asks the rosters for deadlines that are new since their last report. Does not block. */
+    /**
+     * Asks the rosters for their next deadlines. A new hero can be due earlier than the last report of its roster said,
+     * and nobody tells this loop. Does not block.
+     */
     CompletionStage<?> sweep() {
         return rosters.sweep(rosters.own()).thenAccept(dueRosters::update).whenComplete((done, failure) -> {
             if (failure != null) {
@@ -186,7 +201,7 @@ class PatrolLoop {
             completed.forEach(events::publishEvent);
             events.publishEvent(report);
         } finally {
-            // also if a listener fails: without a status, the other centers would show this one as lost
+            // Send the status even if a listener fails, or the other centers would show this one as lost
             centers.self().report(report, completed);
         }
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** Sums up the workers that move here from one center, roster by roster, into one {@link Takeover}. Thread-safe. */
+/** Sums up the heroes that move here from one center, roster by roster, into one {@link Takeover}. Thread-safe. */
 final class TakeoverAggregator {
     private record Arrival(String from, long heroes, long gapMillis, long lastAt) {
         Arrival plus(Arrival other) {
@@ -40,7 +40,7 @@ final class TakeoverAggregator {
         this.migrations = migrations;
     }
 
-    /** Adds the workers of a roster if {@code report} is of its first beat here, which took {@code beatMillis}. */
+    /** Adds the heroes of a roster if {@code report} is of its first beat here, which took {@code beatMillis}. */
     synchronized void add(TurnReport report, long now, long beatMillis) {
         Placement from = report.movedFrom();
         if (from != null) {

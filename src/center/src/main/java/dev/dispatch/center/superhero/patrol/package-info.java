@@ -1,4 +1,7 @@
-/** The loop that runs what is due in the rosters of this center. Commands never call it: it polls the rosters. */
+/**
+ * Takes the turns of the heroes that this center owns. Begin with {@link PatrolLoop}; {@link PatrolLifecycle} gives it
+ * its threads. Nothing wakes the loop: it polls the rosters.
+ */
 @NullMarked
 package dev.dispatch.center.superhero.patrol;
 

@@ -20,8 +20,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of a roster of heroes. The rules are called {@code kind}, because the names of components are part of the
- * protocol.
+ * A request to one roster of heroes. Hazelcast carries it to the owner of the roster, and runs it there on the
+ * partition's thread. If it is a change, the backups run it too.
+ *
+ * <p>The names of the components travel between centers, so they cannot change. That is why the rules are called
+ * {@code kind}.
  */
 public interface HeroCommand<R> extends RosterCommand<R> {
     R run(HeroRoster roster);
@@ -32,8 +35,8 @@ public interface HeroCommand<R> extends RosterCommand<R> {
     }
 
     /**
-     * A beat as its center sends it. If it runs at another center, the roster has moved there since, and it does
-     * nothing. Backups replay it as {@link TakeTurns}.
+     * Carries {@link TakeTurns} from a center to its own rosters. A roster can move away while the beat is on its way.
+     * The beat then arrives at another center, and does nothing there. Backups get only the {@code TakeTurns}.
      */
     final class Beat implements EntryProcessor<Integer, Roster, @Nullable TurnReport>, HazelcastInstanceAware {
         private static final long serialVersionUID = 1;
@@ -72,7 +75,7 @@ public interface HeroCommand<R> extends RosterCommand<R> {
     }
 
     /**
-     * One beat of the owner of a roster.
+     * Takes the due turns of a roster.
      *
      * @param creates whether it creates rosters that do not exist yet; false if they are loaded from a store
      */
@@ -92,7 +95,7 @@ public interface HeroCommand<R> extends RosterCommand<R> {
         }
     }
 
-    /** Enlists workers in a roster, and answers how many had a free name. */
+    /** Enlists heroes in a roster, and answers how many had a free name. */
     record Enlist(UUID command, List<String> names, long now, TurnRules kind) implements HeroCommand<Integer> {
         @Override
         public Integer run(HeroRoster roster) {
@@ -100,7 +103,7 @@ public interface HeroCommand<R> extends RosterCommand<R> {
         }
     }
 
-    /** Enlists one worker, and answers its state; no worker if the name is taken. */
+    /** Enlists one hero, and answers its state; no hero if the name is taken. */
     record EnlistOne(UUID command, String name, long now, TurnRules kind) implements HeroCommand<WorkerLookupResult> {
         @Override
         public WorkerLookupResult run(HeroRoster roster) {
@@ -114,7 +117,7 @@ public interface HeroCommand<R> extends RosterCommand<R> {
     }
 
     /**
-     * Renews the answers to commands of a batch, and answers their sum: how many workers of the batch have been
+     * Renews the answers to commands of a batch, and answers their sum: how many heroes of the batch have been
      * enlisted.
      */
     record RenewBatch(List<UUID> commands, long now) implements HeroCommand<Integer> {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** An event in the life of workers, published at exactly one center. */
+/** An event in the life of heroes, published at exactly one center. */
 public sealed interface HeroEvent {
     /** The city of the center where it happened. For a batch, this is the center that sent the commands. */
     String center();
@@ -13,14 +13,14 @@ public sealed interface HeroEvent {
 
     record BatchEnlisted(int count, String center) implements HeroEvent {}
 
-    /** Workers fell within about a second. */
+    /** The heroes that fell within about one second. */
     record Fallen(List<Fall> falls, String center) implements HeroEvent {
         public record Fall(String name, Instant at) {}
     }
 
     record BatchTerminated(int count, String center) implements HeroEvent {}
 
-    /** Workers were loaded from a store. */
+    /** Heroes were loaded from a store. */
     record Restored(int count, String store, Duration took, String center) implements HeroEvent {}
 
     record Terminated(String name, String center) implements HeroEvent {}

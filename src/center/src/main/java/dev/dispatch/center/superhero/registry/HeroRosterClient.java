@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client for the rosters of heroes. With {@code dispatch.store.acknowledge=stored}, a command also waits for the
- * store. Thread-safe.
+ * Sends commands and queries to the rosters of heroes, and retries them while centers come and go. With
+ * {@code dispatch.store.acknowledge=stored}, a command also waits until the store has its change. Thread-safe.
  */
 public final class HeroRosterClient extends RetryingClient {
     public HeroRosterClient(
@@ -57,7 +57,6 @@ public final class HeroRosterClient extends RetryingClient {
 
     /** Makes an idempotent change to data outside the rosters, with the same gate and the same retries as a command. */
     public <R extends @Nullable Object> R change(Supplier<CompletionStage<R>> call) {
-
         int ticket = gate().admitChange();
         R answer = await(() -> {
             gate().confirmChange(ticket);

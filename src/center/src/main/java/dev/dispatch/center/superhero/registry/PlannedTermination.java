@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A termination that can be undone until it begins.
  *
- * @param count number of selected workers when it was planned
+ * @param count number of selected heroes when it was planned
  */
 public record PlannedTermination(UUID id, WorkerSelection selection, int count, Instant dueAt, State state) {
     /** Accepts a state that only newer centers know. Those centers execute the plan. */
@@ -23,7 +23,7 @@ public record PlannedTermination(UUID id, WorkerSelection selection, int count, 
 
     /**
      * A plan is undone or begun, never both. If a split has let each side decide, the later of these states counts: an
-     * undo holds if no side has terminated the workers yet. A plan is kept for a while after its end, so that neither a
+     * undo holds if no side has terminated the heroes yet. A plan is kept for a while after its end, so that neither a
      * late retry of {@link MergeTermination} nor the other side of a split brings it back.
      */
     public enum State {
@@ -33,7 +33,7 @@ public record PlannedTermination(UUID id, WorkerSelection selection, int count, 
         DONE
     }
 
-    /** The first of some planned terminations which includes a worker; null if none does. */
+    /** The first of some planned terminations which includes a hero; null if none does. */
     public static @Nullable PlannedTermination of(WorkerSnapshot worker, List<PlannedTermination> plans) {
         return plans.stream()
                 .filter(plan -> plan.selection.includes(worker))
@@ -46,7 +46,7 @@ public record PlannedTermination(UUID id, WorkerSelection selection, int count, 
         return a.state.compareTo(b.state) < 0 ? b : a;
     }
 
-    /** Whether workers are still to be terminated. */
+    /** Whether heroes are still to be terminated. */
     public boolean isOpen() {
         return state == State.PLANNED || state == State.BEGUN;
     }

@@ -25,16 +25,16 @@ import org.springframework.stereotype.Component;
 
 /**
  * Terminations which are delayed so that they can be undone, from any center. A plan is one entry of a partitioned map,
- * which decides for all rosters. The owner of the entry begins a due plan, terminates the workers, and marks the plan
- * as done. If the owner crashes in between, the next owner repeats this, which is harmless: the selection excludes
- * workers that enlist later.
+ * which decides for all rosters. The owner of the entry begins a due plan, terminates the heroes, and marks the plan as
+ * done. If the owner crashes in between, the next owner repeats this, which is harmless: the selection excludes heroes
+ * that enlist later.
  */
 @Component
 public class PlannedTerminations {
     /** The time in which a termination can be undone. */
     public static final Duration GRACE = Duration.ofSeconds(5);
 
-    /** Maximum number of workers in a selection by name. */
+    /** Maximum number of heroes in a selection by name. */
     public static final int MAX_NAMES = 500;
 
     /** How long a plan is kept, also when it is done: as long as tombstones. */
@@ -71,9 +71,9 @@ public class PlannedTerminations {
     }
 
     /**
-     * Plans the termination of the workers which are selected now.
+     * Plans the termination of the heroes which are selected now.
      *
-     * @return empty if no workers are selected
+     * @return empty if no heroes are selected
      * @throws IllegalArgumentException if more than {@link #MAX_NAMES} names are selected
      */
     public Optional<PlannedTermination> plan(WorkerSelection selection) {
@@ -119,12 +119,12 @@ public class PlannedTerminations {
         return announced.values().stream().map(Announced::plan);
     }
 
-    /** Undoes a termination, and returns whether the workers live on. Otherwise it was too late, and they end. */
+    /** Undoes a termination, and returns whether the heroes live on. Otherwise it was too late, and they end. */
     public boolean undo(UUID id) {
         return decide(id, State.UNDONE) != null;
     }
 
-    /** Whether another pending termination may include a worker of this one. */
+    /** Whether another pending termination may include a hero of this one. */
     public boolean mayStillTerminate(UUID id) {
         PlannedTermination plan = find(id);
         return plan != null
@@ -171,7 +171,7 @@ public class PlannedTerminations {
             WorkerSelection selection = plan.selection();
             int terminated = registry.terminate(id, selection); // a repeated attempt returns the same
             if (registry.count(selection).workers() > 0) {
-                // since an earlier attempt, a merge has added workers
+                // since an earlier attempt, a merge has added heroes
                 terminated += registry.terminate(new UUID(id.getMostSignificantBits(), clock.millis()), selection);
             }
             registry.publishTermination(selection, terminated);

@@ -10,7 +10,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntToLongFunction;
 
-/** The columns of a {@link HeroRoster}: 149 to 161 bytes for each superhero, including its name. */
+/**
+ * The heroes of a {@link HeroRoster}, as one array for each property. The index of a hero is its slot. A hero takes 149
+ * to 161 bytes, including its name.
+ */
 final class HeroColumns extends WorkerColumns {
     /** The cached {@link TurnRandom#seed} of each hero, because reading a name costs more than the rest of a turn. */
     long[] seed = {};

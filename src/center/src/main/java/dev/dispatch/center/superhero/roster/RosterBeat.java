@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One pass over a roster's workers in which each takes at most one due turn, with the counts for the report. */
+/**
+ * One pass over a roster, in which each hero that is due takes one turn. Counts the outcomes for the
+ * {@link TurnReport}.
+ */
 final class RosterBeat {
     private final TurnRandom random = new TurnRandom();
     private final TurnRules rules;
@@ -30,27 +33,26 @@ final class RosterBeat {
 
     RosterBeat(TurnRules rules) {
         this.rules = rules;
-
         this.interval = rules.turnInterval().toMillis();
     }
 
     /** Takes due turns, and returns the time of the next due turn or {@link Roster#NEVER}. */
-    long run(Roster roster, HeroColumns workers, long now) {
+    long run(Roster roster, HeroColumns heroes, long now) {
         long next = Roster.NEVER;
         int slot = 0;
-        while (slot < workers.size()) {
-            long due = workers.nextTurnAt[slot];
+        while (slot < heroes.size()) {
+            long due = heroes.nextTurnAt[slot];
             if (due <= now) {
-                boolean isOver = takeTurn(workers, slot);
+                boolean isOver = takeTurn(heroes, slot);
                 countLateness(now - due);
                 if (isOver) {
-                    fallenNames.add(workers.name[slot]);
-                    // the due time and not the time of the beat: it is the same wherever the turn is taken
+                    fallenNames.add(heroes.name[slot]);
+                    // The hero ends at its deadline, not now, because the deadline is the same at every center
                     roster.end(slot, Tombstone.Cause.FALLEN, due);
                     continue;
                 }
                 due += interval;
-                workers.nextTurnAt[slot] = due;
+                heroes.nextTurnAt[slot] = due;
             }
             next = Math.min(next, due);
             slot++;
@@ -58,16 +60,16 @@ final class RosterBeat {
         return next;
     }
 
-    /** Returns whether it was the last turn of the worker. */
-    private boolean takeTurn(HeroColumns workers, int slot) {
-        Superhero before = workers.state(slot);
-        random.reset(workers.seed[slot], workers.turns[slot]);
+    /** Returns whether it was the last turn of the hero. */
+    private boolean takeTurn(HeroColumns heroes, int slot) {
+        Superhero before = heroes.state(slot);
+        random.reset(heroes.seed[slot], heroes.turns[slot]);
         Superhero after = rules.turn(before, random);
         boolean isOver = rules.isOver(after);
         outcomes[Outcome.of(before, after).ordinal()]++;
-        // only now, as nothing may throw an exception between a turn and its deadline
-        after.write(workers.states, slot * Superhero.WIDTH);
-        workers.turns[slot]++;
+        // Change the roster last. After an exception, a hero must not have the new state with the old deadline
+        after.write(heroes.states, slot * Superhero.WIDTH);
+        heroes.turns[slot]++;
         return isOver;
     }
 
@@ -85,9 +87,9 @@ final class RosterBeat {
                 .collect(Collectors.joining(" at "));
     }
 
-    TurnReport report(int workers, long nextTurnAt, @Nullable Placement movedFrom) {
+    TurnReport report(int heroes, long nextTurnAt, @Nullable Placement movedFrom) {
         return new TurnReport(
-                workers,
+                heroes,
                 nextTurnAt,
                 outcomes,
                 fallenNames,

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of one beat of one roster.
  *
- * @param workers in the roster after the beat
+ * @param workers how many heroes the roster has after the beat
  * @param nextTurnAt when its next beat is due; see {@link Roster#nextDueAt}
  * @param outcomes how many turns had each {@link Outcome}
- * @param movedFrom the previous placement, if this was the first beat at a new center and the roster had workers
+ * @param movedFrom the previous placement, if this was the first beat at a new center and the roster had heroes
  * @param failure the exception that ended the beat early, after the turns in this report; empty if there was none
  */
 @SuppressWarnings("ArrayRecordComponent") // created thousands of times a second and never compared

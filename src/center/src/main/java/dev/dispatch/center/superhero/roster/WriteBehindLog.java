@@ -50,12 +50,10 @@ public final class WriteBehindLog {
         if (changes.size() >= CAPACITY + workers) {
             end += changes.size();
             changes.clear();
-
             missingUntil = end;
             overflowed = true;
         }
         changes.add(new Change(name, ended));
-
         end++;
     }
 
@@ -91,7 +89,9 @@ public final class WriteBehindLog {
         return end - changes.size();
     }
 
-    /** See {@link HeroRoster#markSaved}. */
+    /**
+     * Forgets the changes before a position. {@code all} says that all heroes were saved, not only the changed ones.
+     */
     void markSaved(long position, boolean all) {
         for (long saved = Math.min(position, end) - start(); saved > 0; saved--) {
             changes.remove();

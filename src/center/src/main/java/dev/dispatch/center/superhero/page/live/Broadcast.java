@@ -13,7 +13,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One section and its viewers. Thread-safe. Points in time are those of {@link System#nanoTime}. */
+/**
+ * One section and its viewers. Remembers the HTML that it sent last, so that a refresh sends only what has changed.
+ * Thread-safe. Points in time are those of {@link System#nanoTime}.
+ */
 class Broadcast {
     /** How late a refresh may be before viewers are told, on top of the time that it usually takes. */
     private static final Duration TOLERANCE = Duration.ofSeconds(2);

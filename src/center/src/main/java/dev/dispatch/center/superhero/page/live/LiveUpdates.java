@@ -39,8 +39,15 @@ import org.springframework.util.Assert;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Keeps one broadcast for each section that has viewers, and refreshes it until they have gone. Clients can subscribe
- * to existing topics, up to a limit. Other subscriptions and SEND get an ERROR frame and a disconnect.
+ * Keeps the pages in all browsers up to date. In the article, LiveView does this.
+ *
+ * <p>A browser subscribes to the topic of each {@link Section} on its page. All viewers of a section share one
+ * {@link Broadcast}, so the center renders the section once, however many people watch. Heroes change all the time, so
+ * the center does not push each change. It renders the watched sections again periodically, and pushes the parts that
+ * differ. After a change such as a new hero or a lost center, it does so at once. {@link RefreshRate} limits the cost.
+ *
+ * <p>A client may only subscribe to existing topics, up to a limit. Any other subscription, and any SEND, gets an ERROR
+ * frame and a disconnect.
  */
 @Component
 class LiveUpdates implements ChannelInterceptor {
@@ -90,10 +97,6 @@ class LiveUpdates implements ChannelInterceptor {
                 .description("Browsers with a connection for live updates")
                 .register(meters);
         inbound.addInterceptor(this);
-    }
-
-    synchronized int sessionCount() {
-        return sessions.size();
     }
 
     /** Checks and handles a frame of a client. */
@@ -158,16 +161,7 @@ class LiveUpdates implements ChannelInterceptor {
         broadcasts.values().forEach(broadcast -> broadcast.remove(filter));
     }
 
-    @EventListener
-    synchronized void on(FeedEvent announcement) {
-        if (announcement.equals(ChangeAnnouncer.CHANGED)) {
-            rate.noteChange(System.nanoTime());
-            if (checks != null && !localScheduler.getScheduledExecutor().isShutdown()) {
-                localScheduler.execute(this::refreshDue);
-            }
-        }
-    }
-
+    /** Starts the refreshes that are due, and tells viewers of those that are overdue. Does not wait for a refresh. */
     private void refreshDue() {
         List<Broadcast> all = watched();
         Duration cost = all.stream().map(Broadcast::cost).reduce(Duration.ZERO, Duration::plus);
@@ -176,6 +170,7 @@ class LiveUpdates implements ChannelInterceptor {
         if (rate.takeEarlyRefresh(now, cost)) {
             all.forEach(each -> each.refreshAt(each.section().queriesMembers() ? now : now + HEAD_START.toNanos()));
         }
+        // The common sections show the same facts, so all of them are refreshed when one is due
         boolean commonDue = all.stream().anyMatch(each -> each.section().isCommon() && each.isDue(now, period));
         for (Broadcast broadcast : all) {
             if (broadcast.begin(now, commonDue && broadcast.section().isCommon() ? Duration.ZERO : period)) {
@@ -202,6 +197,21 @@ class LiveUpdates implements ChannelInterceptor {
         } catch (WorkersUnavailableException e) {
             log.debug("Cannot refresh {}; retrying", section.topic(), e);
         }
+    }
+
+    /** Refreshes the sections early when any center announces a change. */
+    @EventListener
+    synchronized void on(FeedEvent announcement) {
+        if (announcement.equals(ChangeAnnouncer.CHANGED)) {
+            rate.noteChange(System.nanoTime());
+            if (checks != null && !localScheduler.getScheduledExecutor().isShutdown()) {
+                localScheduler.execute(this::refreshDue);
+            }
+        }
+    }
+
+    synchronized int sessionCount() {
+        return sessions.size();
     }
 
     private static ThreadPoolTaskScheduler scheduler(String threadNamePrefix, int threads, ErrorHandler failures) {

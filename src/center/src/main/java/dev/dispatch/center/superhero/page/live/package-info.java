@@ -1,4 +1,7 @@
-/** Live updates of the page: STOMP subscriptions, and the HTML pushed to them when it changes. */
+/**
+ * Pushes the changed HTML of a page to its browsers, by STOMP over WebSocket. Begin with {@link LiveUpdates}, which
+ * keeps a {@link Broadcast} for each section that somebody watches.
+ */
 @NullMarked
 package dev.dispatch.center.superhero.page.live;
 
