@@ -57,7 +57,7 @@ class ClusterScriptTests {
         String ports = servers.stream()
                 .map(server -> "" + server.getAddress().getPort())
                 .collect(Collectors.joining(" "));
-        for (String script : List.of("bin/cluster", "bin/center", "bin/common.sh", "bin/pids.sh")) {
+        for (String script : List.of("bin/cluster", "bin/center", "bin/common.sh", "bin/control.sh", "bin/pids.sh")) {
             write(
                     script,
                     Files.readString(Path.of(script))
