@@ -70,7 +70,6 @@ public final class ApplicationDatabase {
 
     private ApplicationDatabase(DataSource bean, Duration networkTimeout, boolean checksSettings) {
         this.checksSettings = checksSettings;
-
         this.networkTimeout = networkTimeout;
         DataSource pool = Decorators.unwrap(bean);
         Optional<HikariConnector> hikari = ClassUtils.isPresent(
@@ -106,7 +105,7 @@ public final class ApplicationDatabase {
 
     /** Returns the access to these tables. Does not connect. */
     public Database withTables(TableNames names) {
-        return new Database(connections, this::dialect, PLACE, names, new NetworkTimeout(networkTimeout, false), true);
+        return Database.ofUnknownDialect(connections, this::dialect, PLACE, names, networkTimeout);
     }
 
     private static StoreException translate(SQLException failure) {

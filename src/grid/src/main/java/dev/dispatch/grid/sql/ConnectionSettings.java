@@ -2,6 +2,7 @@ package dev.dispatch.grid.sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 
 /**
  * Gives a connection the settings that the store needs, and restores the former ones when it is closed. A connection
@@ -9,20 +10,29 @@ import java.sql.SQLException;
  */
 final class ConnectionSettings implements AutoCloseable {
     private final Connection connection;
-    private final NetworkTimeout timeout;
+    private final Duration timeout;
     private final boolean hadAutoCommit;
     private final int formerTimeoutMillis;
+    private final boolean replacesTimeout;
 
-    ConnectionSettings(Connection connection, NetworkTimeout timeout) throws SQLException {
+    /**
+     * Reads the present settings, and changes nothing yet.
+     *
+     * @param timeout the network timeout for a connection that has none; zero leaves each connection as it is
+     * @param isStrict whether the timeout also replaces a longer one
+     */
+    ConnectionSettings(Connection connection, Duration timeout, boolean isStrict) throws SQLException {
         this.connection = connection;
         this.timeout = timeout;
         this.hadAutoCommit = connection.getAutoCommit();
         this.formerTimeoutMillis = connection.getNetworkTimeout();
+        this.replacesTimeout = !timeout.isZero()
+                && (formerTimeoutMillis == 0 || (isStrict && formerTimeoutMillis > timeout.toMillis()));
     }
 
     void apply() throws SQLException {
-        if (timeout.replaces(formerTimeoutMillis)) {
-            connection.setNetworkTimeout(Runnable::run, (int) timeout.duration().toMillis());
+        if (replacesTimeout) {
+            connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
         }
         if (!hadAutoCommit) {
             connection.setAutoCommit(true);
@@ -34,7 +44,7 @@ final class ConnectionSettings implements AutoCloseable {
         if (!hadAutoCommit) {
             connection.setAutoCommit(false);
         }
-        if (timeout.replaces(formerTimeoutMillis)) {
+        if (replacesTimeout) {
             connection.setNetworkTimeout(Runnable::run, formerTimeoutMillis);
         }
     }

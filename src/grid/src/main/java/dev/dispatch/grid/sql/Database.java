@@ -17,8 +17,12 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Runs statements and transactions on the database of a store. A failure of the database becomes a
- * {@link StoreException}. Thread-safe.
+ * The database of a store. It runs statements in one of four ways: {@link #query} without a transaction, {@link #read}
+ * and {@link #write} in a transaction, and {@link #save} in a transaction with short timeouts.
+ *
+ * <p>Each call takes a connection, and gives it back with the settings that it had. Statements name their tables
+ * without a schema, and {@link TableNames} adds it. A failure of the database becomes a {@link StoreException}.
+ * Thread-safe.
  */
 public class Database {
     /** If the database rejects more rows than this before it accepts any, it has failed as a whole. */
@@ -33,80 +37,53 @@ public class Database {
     private final Supplier<Dialect> dialect;
     private final TableNames names;
 
-    private final NetworkTimeout timeout;
+    /**
+     * How long the store and a server wait for each other, if a connection has no timeout of its own; zero for ever.
+     */
+    private final Duration timeout;
+
+    /** Whether the timeout also replaces a longer one that a connection has. */
+    private final boolean isTimeoutStrict;
+
     private final boolean needsPrimary;
     private volatile WaitListener waits = WaitListener.NONE;
 
     /** Does not connect. */
     public Database(DataSource dataSource, Dialect dialect, String place, TableNames names) {
-        this(dataSource, () -> dialect, place, names, NetworkTimeout.NONE, false);
+        this(dataSource, () -> dialect, place, names, Duration.ZERO, false, false);
     }
 
-    Database(
+    private Database(
             DataSource dataSource,
             Supplier<Dialect> dialect,
             String place,
             TableNames names,
-            NetworkTimeout timeout,
+            Duration timeout,
+            boolean isTimeoutStrict,
             boolean needsPrimary) {
         this.dataSource = dataSource;
         this.dialect = dialect;
         this.place = place;
         this.names = names;
         this.timeout = timeout;
+        this.isTimeoutStrict = isTimeoutStrict;
         this.needsPrimary = needsPrimary;
     }
 
-    /** Sets the listener of this database, and of the views that are made afterwards. */
-    public void reportWaitsTo(WaitListener listener) {
-        waits = listener;
-    }
-
-    /** Returns a view of this database that fails on a server that accepts no writes, because its rows may be stale. */
-    public Database onlyOnPrimary() {
-        return view(dataSource, timeout, true);
-    }
-
     /**
-     * Returns a view of this database that waits at most this long for an answer, even if a connection has a longer
-     * timeout.
+     * Returns a database whose dialect is known only after the first connection, such as that of an application. It
+     * works {@linkplain #onlyOnPrimary only on the primary}. Does not connect.
+     *
+     * @param timeout the network timeout for connections that have none
      */
-    public Database withStrictTimeout(Duration duration) {
-        return view(dataSource, new NetworkTimeout(duration, true), needsPrimary);
+    public static Database ofUnknownDialect(
+            DataSource dataSource, Supplier<Dialect> dialect, String place, TableNames names, Duration timeout) {
+        return new Database(dataSource, dialect, place, names, timeout, false, true);
     }
 
-    /** Returns a view of this database that keeps no connection open between its calls. */
-    public Database withoutIdleConnections() {
-        return dataSource instanceof ConnectionPool own
-                ? view(Objects.requireNonNull(own.getTargetDataSource()), timeout, needsPrimary)
-                : this;
-    }
-
-    private Database view(DataSource source, NetworkTimeout limit, boolean onlyOnPrimary) {
-        Database view = new Database(source, dialect, place, names, limit, onlyOnPrimary);
-        view.waits = waits;
-        return view;
-    }
-
-    /** Whether the connections come from the pool of the application. */
-    public boolean borrowsConnections() {
-        return !(dataSource instanceof ConnectionPool);
-    }
-
-    /** May connect, if no connection has been made yet. */
-    public Dialect dialect() {
-        return dialect.get();
-    }
-
-    /**
-     * Adds the schema to the names of the tables, for a connection of the application. Connects if the store has never
-     * answered.
-     */
-    public String qualify(String sql) {
-        if (!names.isLocated()) {
-            var unused = query(this::tables);
-        }
-        return names.qualify(dialect(), sql);
+    /** Runs statements on one connection, without the two round trips of a transaction. */
+    public <T> T query(Function<JdbcTemplate, T> statements) {
+        return withConnection(checked(statements));
     }
 
     /** Runs statements in a transaction that only reads. */
@@ -117,18 +94,10 @@ public class Database {
         });
     }
 
-    /**
-     * Runs queries that must take their order from an index, in a table that is often empty. If a vacuum has found only
-     * empty pages, PostgreSQL expects one row in a table of any size, and would sort all rows for each page.
-     */
-    public <T> T queryByIndex(Function<JdbcTemplate, T> queries) {
-        return query(jdbc -> dialect().runWithoutSorting(jdbc, queries));
-    }
-
     /** Runs statements in a transaction that writes, and commits it. */
     public <T> T write(Function<JdbcTemplate, T> statements) {
         return transact(dialect()::endWrite, jdbc -> {
-            dialect().beginWrite(jdbc, timeout.duration());
+            dialect().beginWrite(jdbc, timeout);
             return commit(jdbc, statements.apply(jdbc));
         });
     }
@@ -147,11 +116,6 @@ public class Database {
             }
             return result;
         });
-    }
-
-    private static <T> T commit(JdbcTemplate jdbc, T result) {
-        jdbc.execute("COMMIT");
-        return result;
     }
 
     /**
@@ -178,23 +142,15 @@ public class Database {
         });
     }
 
-    /** Runs statements on one connection, without the two round trips of a transaction. */
-    public <T> T query(Function<JdbcTemplate, T> statements) {
-        return withConnection(checked(statements));
-    }
-
-    /**
-     * Each use checks the server, because a session can outlive its demotion. A transaction that writes fails there by
-     * itself.
-     */
-    private <T> Function<JdbcTemplate, T> checked(Function<JdbcTemplate, T> statements) {
-        return needsPrimary ? jdbc -> dialect().runOnPrimary(jdbc, statements) : statements;
+    private static <T> T commit(JdbcTemplate jdbc, T result) {
+        jdbc.execute("COMMIT");
+        return result;
     }
 
     private <T> T withConnection(Function<JdbcTemplate, T> statements) {
         waits.beginWait();
         try (Connection connection = dataSource.getConnection();
-                ConnectionSettings settings = new ConnectionSettings(connection, timeout)) {
+                ConnectionSettings settings = new ConnectionSettings(connection, timeout, isTimeoutStrict)) {
             settings.apply();
             waits.endWait();
             JdbcTemplate jdbc = new StoreJdbcTemplate(connection, sql -> names.qualify(dialect(), sql), waits);
@@ -211,6 +167,15 @@ public class Database {
         } finally {
             waits.endWait();
         }
+    }
+
+    /**
+     * Adds the check that the server is the primary, if this database needs one. Each use checks again, because a
+     * session can outlive the demotion of its server. A transaction that writes needs no check: it fails on a standby
+     * anyway.
+     */
+    private <T> Function<JdbcTemplate, T> checked(Function<JdbcTemplate, T> statements) {
+        return needsPrimary ? jdbc -> dialect().runOnPrimary(jdbc, statements) : statements;
     }
 
     /**
@@ -241,13 +206,11 @@ public class Database {
     }
 
     /**
-     * Replaces the connections before a failed task is retried. A session whose user was dropped fails with the same
-     * errors as a rejected row, for which {@link #translate} keeps the connections.
+     * Runs queries that must take their order from an index, in a table that is often empty. If a vacuum has found only
+     * empty pages, PostgreSQL expects one row in a table of any size, and would sort all rows for each page.
      */
-    public void reconnectAfter(StoreException failure) {
-        if (failure.getCause() instanceof SQLException && dataSource instanceof ConnectionPool own) {
-            own.evict();
-        }
+    public <T> T queryByIndex(Function<JdbcTemplate, T> queries) {
+        return query(jdbc -> dialect().runWithoutSorting(jdbc, queries));
     }
 
     /** Runs a lookup, and retries it once on a new connection, because an idle connection can go stale. */
@@ -261,18 +224,20 @@ public class Database {
         }
     }
 
-    /** See {@link ConnectionPool#maintain}. Does nothing if the connections are borrowed from the application. */
-    public void maintainConnections(BooleanSupplier mayCreateFile, Runnable onFileReplaced) {
-        if (dataSource instanceof ConnectionPool own) {
-            own.maintain(mayCreateFile, onFileReplaced);
-        }
+    /** May connect, if no connection has been made yet. */
+    public Dialect dialect() {
+        return dialect.get();
     }
 
-    /** Closes the store's own connections. A pool of the application stays open. */
-    public void disconnect() {
-        if (dataSource instanceof ConnectionPool own) {
-            own.close();
+    /**
+     * Adds the schema to the names of the tables, for a connection of the application. Connects if the store has never
+     * answered.
+     */
+    public String qualify(String sql) {
+        if (!names.isLocated()) {
+            var unused = query(this::tables);
         }
+        return names.qualify(dialect(), sql);
     }
 
     /** All tables in the schema of the store. */
@@ -286,6 +251,69 @@ public class Database {
      */
     public List<String> accessibleTables(JdbcTemplate application) {
         return dialect().accessibleTables(application, names.schema());
+    }
+
+    /** Returns a view of this database that fails on a server that accepts no writes, because its rows may be stale. */
+    public Database onlyOnPrimary() {
+        return view(dataSource, timeout, isTimeoutStrict, true);
+    }
+
+    /**
+     * Returns a view of this database that waits at most this long for an answer, even if a connection has a longer
+     * timeout.
+     */
+    public Database withStrictTimeout(Duration duration) {
+        return view(dataSource, duration, true, needsPrimary);
+    }
+
+    /** Returns a view of this database that keeps no connection open between its calls. */
+    public Database withoutIdleConnections() {
+        return dataSource instanceof ConnectionPool own
+                ? view(Objects.requireNonNull(own.getTargetDataSource()), timeout, isTimeoutStrict, needsPrimary)
+                : this;
+    }
+
+    private Database view(DataSource source, Duration limit, boolean isStrict, boolean onlyOnPrimary) {
+        Database view = new Database(source, dialect, place, names, limit, isStrict, onlyOnPrimary);
+        view.waits = waits;
+        return view;
+    }
+
+    /** Sets the listener of this database, and of the views that are made afterwards. */
+    public void reportWaitsTo(WaitListener listener) {
+        waits = listener;
+    }
+
+    /** Whether the connections come from the pool of the application. */
+    public boolean borrowsConnections() {
+        return !(dataSource instanceof ConnectionPool);
+    }
+
+    /**
+     * Replaces the connections before a failed task is retried. A session whose user was dropped fails with the same
+     * errors as a rejected row, for which {@link #translate} keeps the connections.
+     */
+    public void reconnectAfter(StoreException failure) {
+        if (failure.getCause() instanceof SQLException && dataSource instanceof ConnectionPool own) {
+            own.evict();
+        }
+    }
+
+    /**
+     * Does the {@linkplain ConnectionPool#maintain upkeep} of the store's own connections, and nothing to borrowed
+     * ones.
+     */
+    public void maintainConnections(BooleanSupplier mayCreateFile, Runnable onFileReplaced) {
+        if (dataSource instanceof ConnectionPool own) {
+            own.maintain(mayCreateFile, onFileReplaced);
+        }
+    }
+
+    /** Closes the store's own connections. A pool of the application stays open. */
+    public void disconnect() {
+        if (dataSource instanceof ConnectionPool own) {
+            own.close();
+        }
     }
 
     /** Refuses a damaged table; null checks the whole database. */
