@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -23,7 +24,7 @@ import org.springframework.util.ClassUtils;
  * A minimal pool for the store's own connections, apart from any pool of the application. It has no limit, and reuses
  * returned connections. Thread-safe.
  */
-public final class ConnectionPool extends DelegatingDataSource implements AutoCloseable {
+public final class ConnectionPool extends DelegatingDataSource implements OwnConnections {
     private record Session(Connection connection, int generation, BooleanSupplier isExpired) {
         void close() {
             JdbcUtils.closeConnection(connection);
@@ -138,7 +139,7 @@ public final class ConnectionPool extends DelegatingDataSource implements AutoCl
                 && idle.offerFirst(session);
     }
 
-    /** Replaces all connections by new ones. */
+    @Override
     public synchronized void evict() {
         generation++;
         idle.forEach(Session::close);
@@ -152,16 +153,18 @@ public final class ConnectionPool extends DelegatingDataSource implements AutoCl
         evict();
     }
 
-    /**
-     * Closes spare connections, which could go stale unnoticed, and checks the file; see
-     * {@link SqliteFile#reopenIfReplaced}.
-     */
-    public synchronized void maintain(BooleanSupplier creates, Runnable onReplaced) {
+    @Override
+    public synchronized void maintain(BooleanSupplier mayCreateFile, Runnable onFileReplaced) {
         while (idle.size() > 1) {
             idle.removeLast().close();
         }
         if (file != null) {
-            file.reopenIfReplaced(creates.getAsBoolean(), onReplaced);
+            file.reopenIfReplaced(mayCreateFile.getAsBoolean(), onFileReplaced);
         }
+    }
+
+    @Override
+    public DataSource unpooled() {
+        return Objects.requireNonNull(getTargetDataSource());
     }
 }

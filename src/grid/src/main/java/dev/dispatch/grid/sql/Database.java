@@ -5,7 +5,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -185,7 +184,7 @@ public class Database {
     private RuntimeException translate(Exception failure) {
         SQLException cause = sqlCause(failure);
         if (cause != null) {
-            if (!dialect().rejectsRow(cause) && dataSource instanceof ConnectionPool own) {
+            if (!dialect().rejectsRow(cause) && dataSource instanceof OwnConnections own) {
                 // A connection can look alive and be useless, such as one to a server that has become a standby
                 own.evict();
             }
@@ -268,8 +267,8 @@ public class Database {
 
     /** Returns a view of this database that keeps no connection open between its calls. */
     public Database withoutIdleConnections() {
-        return dataSource instanceof ConnectionPool own
-                ? view(Objects.requireNonNull(own.getTargetDataSource()), timeout, isTimeoutStrict, needsPrimary)
+        return dataSource instanceof OwnConnections own
+                ? view(own.unpooled(), timeout, isTimeoutStrict, needsPrimary)
                 : this;
     }
 
@@ -286,7 +285,7 @@ public class Database {
 
     /** Whether the connections come from the pool of the application. */
     public boolean borrowsConnections() {
-        return !(dataSource instanceof ConnectionPool);
+        return !(dataSource instanceof OwnConnections);
     }
 
     /**
@@ -294,24 +293,24 @@ public class Database {
      * errors as a rejected row, for which {@link #translate} keeps the connections.
      */
     public void reconnectAfter(StoreException failure) {
-        if (failure.getCause() instanceof SQLException && dataSource instanceof ConnectionPool own) {
+        if (failure.getCause() instanceof SQLException && dataSource instanceof OwnConnections own) {
             own.evict();
         }
     }
 
     /**
-     * Does the {@linkplain ConnectionPool#maintain upkeep} of the store's own connections, and nothing to borrowed
+     * Does the {@linkplain OwnConnections#maintain upkeep} of the store's own connections, and nothing to borrowed
      * ones.
      */
     public void maintainConnections(BooleanSupplier mayCreateFile, Runnable onFileReplaced) {
-        if (dataSource instanceof ConnectionPool own) {
+        if (dataSource instanceof OwnConnections own) {
             own.maintain(mayCreateFile, onFileReplaced);
         }
     }
 
     /** Closes the store's own connections. A pool of the application stays open. */
     public void disconnect() {
-        if (dataSource instanceof ConnectionPool own) {
+        if (dataSource instanceof OwnConnections own) {
             own.close();
         }
     }

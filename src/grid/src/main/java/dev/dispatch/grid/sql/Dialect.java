@@ -18,36 +18,41 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.PreparedStatementCallback;
 import org.springframework.jdbc.core.RowCallbackHandler;
 
-/** How a database differs from the others. No dialect uses a class of its driver, which is optional. */
+/**
+ * What differs between the databases: how a transaction begins, the SQL that is not standard, and the meaning of
+ * errors. There is one subclass for each database. No dialect uses a class of its driver, because the drivers are
+ * optional.
+ */
 @SuppressWarnings("ClassInitializationDeadlock") // only these constants load the subclasses
 public abstract class Dialect {
     public static final Dialect SQLITE = new SqliteDialect();
     public static final Dialect POSTGRESQL = new PostgresqlDialect();
-    static final Dialect MYSQL = new MysqlDialect("mysql");
-    static final Dialect MARIADB = new MysqlDialect.Mariadb();
+    public static final Dialect MYSQL = new MysqlDialect("mysql");
+    public static final Dialect MARIADB = new MysqlDialect.Mariadb();
     public static final Dialect H2 = new H2Dialect();
 
     // Each with the place of the store, and then the message of the database
-    static final String DAMAGED = "%s is damaged (%s); restore a backup, or move it away to begin with an empty store";
-    static final String NOT_WRITABLE =
+    protected static final String DAMAGED =
+            "%s is damaged (%s); restore a backup, or move it away to begin with an empty store";
+    public static final String NOT_WRITABLE =
             "%s cannot be written (%s); its folder must exist, and this user needs the right to write the file and its folder";
     public static final String DENIED =
             "%s refuses: %s; the user must be allowed to create tables there, or to read and write those that exist";
-    static final String LOCKED = "%s is locked by another program";
-    static final String DISK_FULL = "The disk of %s is full; free some space";
+    protected static final String LOCKED = "%s is locked by another program";
+    protected static final String DISK_FULL = "The disk of %s is full; free some space";
 
     /** A server ends a save that is silent for this long, so that a frozen instance does not block a takeover. */
-    static final Duration SAVE_IDLE_TIMEOUT = Duration.ofSeconds(3);
+    protected static final Duration SAVE_IDLE_TIMEOUT = Duration.ofSeconds(3);
 
     /** How long a save waits for a lock. It outlasts the locks of a frozen instance. */
-    static final Duration SAVE_LOCK_TIMEOUT = SAVE_IDLE_TIMEOUT.plusSeconds(1);
+    protected static final Duration SAVE_LOCK_TIMEOUT = SAVE_IDLE_TIMEOUT.plusSeconds(1);
 
     private static final Pattern OFF = Pattern.compile("(?i)(0|off)+");
 
     /** The folder of the scripts. */
     public final String name;
 
-    Dialect(String name) {
+    protected Dialect(String name) {
         this.name = name;
     }
 
@@ -57,42 +62,49 @@ public abstract class Dialect {
      * @param idleTimeout after this idle time, the server ends the transaction; zero for never. Without a limit, the
      *     locks of a dead connection would stay for hours
      */
-    abstract void beginWrite(JdbcTemplate jdbc, Duration idleTimeout);
+    protected abstract void beginWrite(JdbcTemplate jdbc, Duration idleTimeout);
 
     /**
      * Begins a save, with {@link #SAVE_IDLE_TIMEOUT} and {@link #SAVE_LOCK_TIMEOUT}. SQLite and H2 cannot end an idle
      * transaction, and take the lock timeout from the connection.
      */
-    void beginSave(StatementPipeline pipeline) {
+    protected void beginSave(StatementPipeline pipeline) {
         beginWrite(pipeline.jdbc(), SAVE_IDLE_TIMEOUT);
     }
 
+    /** Whether a {@link StatementPipeline} may send several statements in one round trip. */
+    protected boolean joinsStatements() {
+        return false;
+    }
+
     /** Restores the session after {@link #beginWrite} or {@link #beginSave}, and the end of its transaction. */
-    void endWrite(JdbcTemplate jdbc) {}
+    protected void endWrite(JdbcTemplate jdbc) {}
 
     /** Runs statements, and fails unless their server accepts writes. An embedded database has no replicas. */
-    <T> T runOnPrimary(JdbcTemplate jdbc, Function<JdbcTemplate, T> statements) {
+    protected <T> T runOnPrimary(JdbcTemplate jdbc, Function<JdbcTemplate, T> statements) {
         return statements.apply(jdbc);
     }
 
     /** Fails unless all settings in this expression are off. */
-    static void requireWritable(JdbcTemplate jdbc, String readOnlySettings) {
+    protected static void requireWritable(JdbcTemplate jdbc, String readOnlySettings) {
         jdbc.query(selectReadOnly(readOnlySettings), Dialect::requireOff);
     }
 
     /** The alias lets a proxy route this query like those of our tables. */
-    static String selectReadOnly(String settings) {
+    public static String selectReadOnly(String settings) {
         return "SELECT " + settings + " AS dispatch_read_only";
     }
 
-    static void requireOff(ResultSet readOnlySettings) throws SQLException {
+    protected static void requireOff(ResultSet readOnlySettings) throws SQLException {
         if (!OFF.matcher(readOnlySettings.getString(1)).matches()) {
             throw new SQLException("the server is read-only, like a standby or a former primary", "25006");
         }
     }
 
-    /** See {@link Database#queryByIndex}. */
-    <T> T runWithoutSorting(JdbcTemplate jdbc, Function<JdbcTemplate, T> queries) {
+    /**
+     * Runs queries so that the database takes their order from an index. {@link Database#queryByIndex} has the reason.
+     */
+    protected <T> T runWithoutSorting(JdbcTemplate jdbc, Function<JdbcTemplate, T> queries) {
         return queries.apply(jdbc);
     }
 
@@ -109,25 +121,25 @@ public abstract class Dialect {
     }
 
     /** The names of all tables in a schema. */
-    abstract List<String> tables(JdbcTemplate jdbc, @Nullable String schema);
+    protected abstract List<String> tables(JdbcTemplate jdbc, @Nullable String schema);
 
     /** Like {@link #tables}, but only those on which the user has a right. Most databases hide the others anyway. */
-    List<String> accessibleTables(JdbcTemplate jdbc, @Nullable String schema) {
+    protected List<String> accessibleTables(JdbcTemplate jdbc, @Nullable String schema) {
         return tables(jdbc, schema);
     }
 
     /** The schemas in which the connection looks for tables, in that order. */
-    abstract List<String> searchPath(JdbcTemplate jdbc);
+    protected abstract List<String> searchPath(JdbcTemplate jdbc);
 
     /**
      * The schemas that have all of these tables. Empty if the database has no search path, because then there is
      * nothing to choose.
      */
-    List<String> schemasWith(JdbcTemplate jdbc, List<String> tables) {
+    protected List<String> schemasWith(JdbcTemplate jdbc, List<String> tables) {
         return List.of();
     }
 
-    String quote(String identifier) {
+    protected String quote(String identifier) {
         return '"' + identifier.replace("\"", "\"\"") + '"';
     }
 
@@ -150,30 +162,25 @@ public abstract class Dialect {
      *
      * @param failure of the save whose cause is being searched
      */
-    Runnable deferredCheck(JdbcTemplate jdbc, SQLException failure) {
+    protected Runnable deferredCheck(JdbcTemplate jdbc, SQLException failure) {
         return () -> {};
     }
 
     /**
      * Rolls back to a savepoint, given as the statement that has created it. The transaction and the savepoint stay.
      */
-    void rollBackTo(JdbcTemplate jdbc, String savepoint) {
+    protected void rollBackTo(JdbcTemplate jdbc, String savepoint) {
         jdbc.execute("ROLLBACK TO " + savepoint);
     }
 
-    /**
-     * Raises the isolation level if a pool has set it to READ UNCOMMITTED. PostgreSQL and SQLite never show uncommitted
-     * rows.
-     */
-    public final JdbcTemplate committedOnly(JdbcTemplate jdbc) {
-        if (this != POSTGRESQL && this != SQLITE) {
-            jdbc.execute((ConnectionCallback<Connection>) connection -> {
-                if (connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED) {
-                    connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-                }
-                return connection;
-            });
-        }
+    /** Raises the isolation level if a pool has set it to READ UNCOMMITTED. */
+    public JdbcTemplate committedOnly(JdbcTemplate jdbc) {
+        jdbc.execute((ConnectionCallback<Connection>) connection -> {
+            if (connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED) {
+                connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+            }
+            return connection;
+        });
         return jdbc;
     }
 
@@ -234,23 +241,23 @@ public abstract class Dialect {
      * The type of a column with the time of the insertion, for the history of scripts. Empty if DDL is not
      * transactional: such a database gets no history, and its scripts must be idempotent.
      */
-    Optional<String> historyTimestampType() {
+    protected Optional<String> historyTimestampType() {
         return Optional.empty();
     }
 
     /** Makes other instances wait with their upgrades until this transaction ends. */
-    void lockSchema(JdbcTemplate jdbc) {}
+    protected void lockSchema(JdbcTemplate jdbc) {}
 
     /** Prepares a database for new tables. Must not run in a transaction. */
-    void prepare(JdbcTemplate jdbc) {}
+    protected void prepare(JdbcTemplate jdbc) {}
 
     /** Why the database would not keep names exactly, and the remedy. The text follows the place of the store. */
-    Optional<String> findCharsetProblem(JdbcTemplate jdbc) {
+    protected Optional<String> findCharsetProblem(JdbcTemplate jdbc) {
         return Optional.empty();
     }
 
     /** Checks a table, or the whole database if that is null, and returns the first defect. */
-    Optional<String> findDamage(JdbcTemplate jdbc, @Nullable String table) {
+    protected Optional<String> findDamage(JdbcTemplate jdbc, @Nullable String table) {
         return Optional.empty();
     }
 
@@ -258,7 +265,7 @@ public abstract class Dialect {
      * Whether a statement failed because it adds a column that exists. For databases without {@code ADD COLUMN IF NOT
      * EXISTS}.
      */
-    boolean isDuplicateColumn(SQLException failure) {
+    protected boolean isDuplicateColumn(SQLException failure) {
         return false;
     }
 
@@ -285,7 +292,7 @@ public abstract class Dialect {
     }
 
     /** Runs a statement for each row. */
-    static void batch(JdbcTemplate jdbc, String sql, List<@Nullable Object[]> rows) {
+    protected static void batch(JdbcTemplate jdbc, String sql, List<@Nullable Object[]> rows) {
         jdbc.execute(sql, (PreparedStatementCallback<int[]>) statement -> {
             for (@Nullable Object[] row : rows) {
                 bind(statement, row);
@@ -305,7 +312,7 @@ public abstract class Dialect {
     /**
      * The type of each column, by its values. The database converts numbers and nulls to the type that the table has.
      */
-    static List<String> types(Upsert table, List<@Nullable Object[]> rows, String text, String number) {
+    protected static List<String> types(Upsert table, List<@Nullable Object[]> rows, String text, String number) {
         String[] types = new String[table.names().size()];
         Arrays.fill(types, number);
         for (@Nullable Object[] row : rows) {
@@ -323,7 +330,7 @@ public abstract class Dialect {
         return line(String.valueOf(failure.getMessage()));
     }
 
-    static String line(String text) {
+    protected static String line(String text) {
         return text.strip().replaceAll("\\s*\\R\\s*", "; ");
     }
 }

@@ -22,7 +22,7 @@ final class H2Dialect extends Dialect {
     }
 
     @Override
-    void beginWrite(JdbcTemplate jdbc, Duration idleTimeout) {
+    protected void beginWrite(JdbcTemplate jdbc, Duration idleTimeout) {
         jdbc.execute("BEGIN");
     }
 
@@ -40,7 +40,7 @@ final class H2Dialect extends Dialect {
 
     /** {@code LOWER} of H2 follows the default locale, so in Turkish it would turn "I" into another letter than "i". */
     @Override
-    List<String> tables(JdbcTemplate jdbc, @Nullable String schema) {
+    protected List<String> tables(JdbcTemplate jdbc, @Nullable String schema) {
         return jdbc.query(
                 "SELECT TABLE_NAME FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = ?",
                 (row, index) -> row.getString(1).toLowerCase(Locale.ROOT),
@@ -48,7 +48,7 @@ final class H2Dialect extends Dialect {
     }
 
     @Override
-    List<String> searchPath(JdbcTemplate jdbc) {
+    protected List<String> searchPath(JdbcTemplate jdbc) {
         return jdbc.queryForList("SELECT CURRENT_SCHEMA", String.class);
     }
 
@@ -103,7 +103,7 @@ final class H2Dialect extends Dialect {
 
     /** A collation holds for all columns of a database. */
     @Override
-    Optional<String> findCharsetProblem(JdbcTemplate jdbc) {
+    protected Optional<String> findCharsetProblem(JdbcTemplate jdbc) {
         return jdbc
                 .queryForList(
                         "SELECT SETTING_VALUE FROM INFORMATION_SCHEMA.SETTINGS WHERE SETTING_NAME = 'COLLATION' AND SETTING_VALUE <> 'OFF'",

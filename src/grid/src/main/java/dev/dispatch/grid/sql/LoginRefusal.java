@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Tells a refused login from an outage, which drivers and poolers report with the same SQL states. */
-final class LoginRefusal {
+public final class LoginRefusal {
     private static final int MYSQL_TOO_MANY_CONNECTIONS = 1040;
 
     /**
@@ -18,7 +18,7 @@ final class LoginRefusal {
     private LoginRefusal() {}
 
     /** The refusal among a failure and its causes. A pool reports it as the cause of a timeout. */
-    static Optional<SQLException> in(SQLException failure) {
+    public static Optional<SQLException> in(SQLException failure) {
         SQLException refusal = null;
         for (Throwable each = failure; each != null; each = each.getCause()) {
             if (each instanceof SQLException sql && isRefusal(sql)) {

@@ -43,12 +43,12 @@ public class MysqlDialect extends Dialect {
     }
 
     @Override
-    void beginWrite(JdbcTemplate jdbc, Duration idleTimeout) {
+    protected void beginWrite(JdbcTemplate jdbc, Duration idleTimeout) {
         begin(jdbc, idleTimeout.isZero() ? "" : ", wait_timeout = " + idleTimeout.toSeconds());
     }
 
     @Override
-    void beginSave(StatementPipeline pipeline) {
+    protected void beginSave(StatementPipeline pipeline) {
         long lockWait = SAVE_LOCK_TIMEOUT.toSeconds();
         begin(
                 pipeline.jdbc(),
@@ -66,7 +66,7 @@ public class MysqlDialect extends Dialect {
     }
 
     @Override
-    void endWrite(JdbcTemplate jdbc) {
+    protected void endWrite(JdbcTemplate jdbc) {
         jdbc.execute(RESTORE_TIMEOUTS);
         setAutoCommit(jdbc, true);
     }
@@ -80,7 +80,7 @@ public class MysqlDialect extends Dialect {
 
     /** Checks twice, because Connector/J can return to its first host between two statements. */
     @Override
-    <T> T runOnPrimary(JdbcTemplate jdbc, Function<JdbcTemplate, T> statements) {
+    protected <T> T runOnPrimary(JdbcTemplate jdbc, Function<JdbcTemplate, T> statements) {
         requireWritable(jdbc, READ_ONLY);
         T result = statements.apply(jdbc);
         requireWritable(jdbc, READ_ONLY);
@@ -99,18 +99,18 @@ public class MysqlDialect extends Dialect {
     }
 
     @Override
-    List<String> tables(JdbcTemplate jdbc, @Nullable String schema) {
+    protected List<String> tables(JdbcTemplate jdbc, @Nullable String schema) {
         return jdbc.queryForList(
                 "SELECT table_name FROM information_schema.tables WHERE table_schema = ?", String.class, schema);
     }
 
     @Override
-    List<String> searchPath(JdbcTemplate jdbc) {
+    protected List<String> searchPath(JdbcTemplate jdbc) {
         return jdbc.queryForList("SELECT database() FROM DUAL WHERE database() IS NOT NULL", String.class);
     }
 
     @Override
-    String quote(String identifier) {
+    protected String quote(String identifier) {
         return '`' + identifier.replace("`", "``") + '`';
     }
 
@@ -200,7 +200,7 @@ public class MysqlDialect extends Dialect {
     }
 
     @Override
-    Optional<String> findCharsetProblem(JdbcTemplate jdbc) {
+    protected Optional<String> findCharsetProblem(JdbcTemplate jdbc) {
         String emoji = Character.toString(0x1F9B8);
         return emoji.equals(jdbc.queryForObject("SELECT CONVERT(? USING utf8mb4)", String.class, emoji))
                 ? Optional.empty()
@@ -208,7 +208,7 @@ public class MysqlDialect extends Dialect {
     }
 
     @Override
-    boolean isDuplicateColumn(SQLException failure) {
+    protected boolean isDuplicateColumn(SQLException failure) {
         return failure.getErrorCode() == 1060;
     }
 

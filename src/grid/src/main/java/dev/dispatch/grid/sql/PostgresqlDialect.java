@@ -14,7 +14,7 @@ import org.springframework.jdbc.core.RowCallbackHandler;
 
 /** PostgreSQL, also behind a pooler that gives each transaction another session. */
 public final class PostgresqlDialect extends Dialect {
-    static final String READ_ONLY = "current_setting('transaction_read_only')";
+    public static final String READ_ONLY = "current_setting('transaction_read_only')";
 
     /** At a stricter level, which a pool or database can have as its default, two saves of one row would fail. */
     private static final String BEGIN = "BEGIN ISOLATION LEVEL READ COMMITTED";
@@ -48,23 +48,28 @@ public final class PostgresqlDialect extends Dialect {
     }
 
     @Override
-    void beginWrite(JdbcTemplate jdbc, Duration idleTimeout) {
+    protected void beginWrite(JdbcTemplate jdbc, Duration idleTimeout) {
         jdbc.execute(idleTimeout.isZero() ? BEGIN : BEGIN + "; " + SET_IDLE_TIMEOUT + idleTimeout.toMillis());
     }
 
     @Override
-    void beginSave(StatementPipeline pipeline) {
+    protected void beginSave(StatementPipeline pipeline) {
         pipeline.add(BEGIN);
         pipeline.query(CONFIGURE_SAVE.formatted(SAVE_IDLE_TIMEOUT.toMillis(), SAVE_LOCK_TIMEOUT.toMillis()), row -> {});
     }
 
     @Override
-    <T> T runOnPrimary(JdbcTemplate jdbc, Function<JdbcTemplate, T> statements) {
+    protected boolean joinsStatements() {
+        return true;
+    }
+
+    @Override
+    protected <T> T runOnPrimary(JdbcTemplate jdbc, Function<JdbcTemplate, T> statements) {
         return ((StoreJdbcTemplate) jdbc).withPrelude(selectReadOnly(READ_ONLY), Dialect::requireOff, statements);
     }
 
     @Override
-    <T> T runWithoutSorting(JdbcTemplate jdbc, Function<JdbcTemplate, T> queries) {
+    protected <T> T runWithoutSorting(JdbcTemplate jdbc, Function<JdbcTemplate, T> queries) {
         return ((StoreJdbcTemplate) jdbc)
                 .withPrelude("SELECT set_config('enable_sort', 'off', true)", row -> {}, queries);
     }
@@ -88,6 +93,12 @@ public final class PostgresqlDialect extends Dialect {
                     onRow);
             return true;
         });
+    }
+
+    /** PostgreSQL never shows uncommitted rows. */
+    @Override
+    public JdbcTemplate committedOnly(JdbcTemplate jdbc) {
+        return jdbc;
     }
 
     @Override
@@ -121,28 +132,28 @@ public final class PostgresqlDialect extends Dialect {
     }
 
     @Override
-    Runnable deferredCheck(JdbcTemplate jdbc, SQLException failure) {
+    protected Runnable deferredCheck(JdbcTemplate jdbc, SQLException failure) {
         return () -> jdbc.execute("SET CONSTRAINTS ALL IMMEDIATE");
     }
 
     @Override
-    List<String> tables(JdbcTemplate jdbc, @Nullable String schema) {
+    protected List<String> tables(JdbcTemplate jdbc, @Nullable String schema) {
         return jdbc.queryForList("SELECT tablename FROM pg_tables WHERE schemaname = ?", String.class, schema);
     }
 
     @Override
-    List<String> accessibleTables(JdbcTemplate jdbc, @Nullable String schema) {
+    protected List<String> accessibleTables(JdbcTemplate jdbc, @Nullable String schema) {
         return jdbc.queryForList(
                 "SELECT table_name FROM information_schema.tables WHERE table_schema = ?", String.class, schema);
     }
 
     @Override
-    List<String> searchPath(JdbcTemplate jdbc) {
+    protected List<String> searchPath(JdbcTemplate jdbc) {
         return jdbc.queryForList("SELECT unnest(current_schemas(false))", String.class);
     }
 
     @Override
-    List<String> schemasWith(JdbcTemplate jdbc, List<String> tables) {
+    protected List<String> schemasWith(JdbcTemplate jdbc, List<String> tables) {
         return jdbc.queryForList(
                 "SELECT schemaname FROM pg_tables WHERE tablename IN (%s) GROUP BY 1 HAVING count(*) = %s ORDER BY 1"
                         .formatted(Upsert.join(tables, "'%s'", ", "), tables.size()),
@@ -189,7 +200,6 @@ public final class PostgresqlDialect extends Dialect {
     @Override
     public void insert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
         List<String> types = types(table, rows, "text", "int8");
-
         pipeline.add(table.insertInto() + selectArrays(types), arrays(types, rows), count -> {});
     }
 
@@ -239,19 +249,19 @@ public final class PostgresqlDialect extends Dialect {
     }
 
     @Override
-    Optional<String> historyTimestampType() {
+    protected Optional<String> historyTimestampType() {
         return Optional.of("TIMESTAMP DEFAULT now()");
     }
 
     /** The key is "Dispatch" in ASCII. */
     @Override
-    void lockSchema(JdbcTemplate jdbc) {
+    protected void lockSchema(JdbcTemplate jdbc) {
         jdbc.execute("SELECT pg_advisory_xact_lock(" + 0x4469737061746368L + ")");
     }
 
     /** A database with SQL_ASCII keeps all bytes as they are. */
     @Override
-    Optional<String> findCharsetProblem(JdbcTemplate jdbc) {
+    protected Optional<String> findCharsetProblem(JdbcTemplate jdbc) {
         return Optional.ofNullable(jdbc.queryForObject("SHOW server_encoding", String.class))
                 .filter(encoding -> !Set.of("UTF8", "SQL_ASCII").contains(encoding))
                 .map(

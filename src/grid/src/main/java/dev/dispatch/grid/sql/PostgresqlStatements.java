@@ -11,7 +11,7 @@ import org.springframework.util.ClassUtils;
  * What the statements of the store need on PostgreSQL. Changes nothing in the session, which may belong to the
  * application. Only {@link #appliesTo} and {@link #onPrimary} work without the driver.
  */
-final class PostgresqlStatements {
+public final class PostgresqlStatements {
     private static final boolean HAS_DRIVER =
             ClassUtils.isPresent("org.postgresql.PGConnection", PostgresqlStatements.class.getClassLoader());
 
@@ -19,7 +19,7 @@ final class PostgresqlStatements {
     private static final String ON_PRIMARY = "/*NO LOAD BALANCE*/ ";
 
     /** Ends a query whose plan the server may keep, because its caller rules out a sequential scan. */
-    static final String KEEP_PLAN = " /*KEEP PLAN*/";
+    public static final String KEEP_PLAN = " /*KEEP PLAN*/";
 
     private PostgresqlStatements() {}
 
@@ -27,13 +27,13 @@ final class PostgresqlStatements {
         return HAS_DRIVER && connection.isWrapperFor(PGConnection.class);
     }
 
-    static String onPrimary(String sql) {
+    public static String onPrimary(String sql) {
         return sql.startsWith("SELECT ") ? ON_PRIMARY + sql : sql;
     }
 
     /**
-     * Whether the best plan depends on the size of a table. That of an insert, or of the {@link StatementPipeline} that
-     * begins a save, does not.
+     * Whether the best plan depends on the size of a table. That of an insert, or of the pipeline that begins a save,
+     * does not.
      */
     static boolean needsFreshPlan(String sql) {
         return !sql.startsWith("INSERT ") && !sql.startsWith("BEGIN ") && !sql.endsWith(KEEP_PLAN);

@@ -21,8 +21,14 @@ final class SqliteDialect extends Dialect {
 
     /** Locks the file at once, so that a transaction never fails halfway because another instance writes. */
     @Override
-    void beginWrite(JdbcTemplate jdbc, Duration idleTimeout) {
+    protected void beginWrite(JdbcTemplate jdbc, Duration idleTimeout) {
         jdbc.execute("BEGIN IMMEDIATE");
+    }
+
+    /** SQLite never shows uncommitted rows. */
+    @Override
+    public JdbcTemplate committedOnly(JdbcTemplate jdbc) {
+        return jdbc;
     }
 
     @Override
@@ -39,7 +45,7 @@ final class SqliteDialect extends Dialect {
 
     /** SQLite defers only foreign keys. Their check reads all tables, and may find older violations. */
     @Override
-    Runnable deferredCheck(JdbcTemplate jdbc, SQLException failure) {
+    protected Runnable deferredCheck(JdbcTemplate jdbc, SQLException failure) {
         if (!message(failure).contains("FOREIGN KEY")) {
             return () -> {};
         }
@@ -54,7 +60,7 @@ final class SqliteDialect extends Dialect {
     }
 
     @Override
-    void rollBackTo(JdbcTemplate jdbc, String savepoint) {
+    protected void rollBackTo(JdbcTemplate jdbc, String savepoint) {
         try {
             super.rollBackTo(jdbc, savepoint);
         } catch (DataAccessException e) {
@@ -68,12 +74,12 @@ final class SqliteDialect extends Dialect {
     }
 
     @Override
-    List<String> tables(JdbcTemplate jdbc, @Nullable String schema) {
+    protected List<String> tables(JdbcTemplate jdbc, @Nullable String schema) {
         return jdbc.queryForList("SELECT name FROM sqlite_master WHERE type = 'table'", String.class);
     }
 
     @Override
-    List<String> searchPath(JdbcTemplate jdbc) {
+    protected List<String> searchPath(JdbcTemplate jdbc) {
         return List.of();
     }
 
@@ -89,13 +95,13 @@ final class SqliteDialect extends Dialect {
     }
 
     @Override
-    Optional<String> historyTimestampType() {
+    protected Optional<String> historyTimestampType() {
         return Optional.of("TEXT DEFAULT (strftime('%Y-%m-%d %H:%M:%f', 'now'))");
     }
 
     /** Readers and a writer do not wait for each other in this mode. The file keeps it. */
     @Override
-    void prepare(JdbcTemplate jdbc) {
+    protected void prepare(JdbcTemplate jdbc) {
         try {
             // A mode of the application stays: each new connection would try to restore it, and fail beside the others
             String url = String.valueOf(
@@ -113,7 +119,7 @@ final class SqliteDialect extends Dialect {
     }
 
     @Override
-    Optional<String> findDamage(JdbcTemplate jdbc, @Nullable String table) {
+    protected Optional<String> findDamage(JdbcTemplate jdbc, @Nullable String table) {
         return jdbc.queryForList("PRAGMA quick_check(%s)".formatted(table == null ? "1" : table), String.class).stream()
                 .filter(result -> !result.equals("ok"))
                 .map(Dialect::line)
@@ -121,7 +127,7 @@ final class SqliteDialect extends Dialect {
     }
 
     @Override
-    boolean isDuplicateColumn(SQLException failure) {
+    protected boolean isDuplicateColumn(SQLException failure) {
         return message(failure).contains("duplicate column name");
     }
 

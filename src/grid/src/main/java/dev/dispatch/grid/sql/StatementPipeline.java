@@ -1,9 +1,7 @@
 package dev.dispatch.grid.sql;
 
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +16,7 @@ import org.springframework.jdbc.core.RowCallbackHandler;
 public final class StatementPipeline {
     /** A parameter that is an array of the SQL type {@code text} or {@code int8}. */
     @SuppressWarnings("ArrayRecordComponent") // bound, never compared
-    record ArrayValue(String type, @Nullable Object[] elements) {}
+    public record ArrayValue(String type, @Nullable Object[] elements) {}
 
     private record Queued(String sql, List<?> parameters, LongConsumer onCount, RowCallbackHandler onRow) {}
 
@@ -29,10 +27,10 @@ public final class StatementPipeline {
 
     public StatementPipeline(Dialect dialect, JdbcTemplate jdbc) {
         this.jdbc = jdbc;
-        this.joinsStatements = dialect == Dialect.POSTGRESQL;
+        this.joinsStatements = dialect.joinsStatements();
     }
 
-    void add(String sql) {
+    public void add(String sql) {
         add(sql, List.of(), count -> {});
     }
 
@@ -95,7 +93,7 @@ public final class StatementPipeline {
             }
             for (int index = 0; index < sent.size(); index++) {
                 if (index == 0 ? statement.execute() : statement.getMoreResults()) {
-                    readRows(statement, sent.get(index).onRow());
+                    StoreJdbcTemplate.readRows(statement, sent.get(index).onRow());
                 } else {
                     sent.get(index).onCount().accept(statement.getUpdateCount());
                 }
@@ -117,14 +115,6 @@ public final class StatementPipeline {
                 } else {
                     statement.setObject(++index, value);
                 }
-            }
-        }
-    }
-
-    static void readRows(Statement statement, RowCallbackHandler onRow) throws SQLException {
-        try (ResultSet rows = statement.getResultSet()) {
-            while (rows.next()) {
-                onRow.processRow(rows);
             }
         }
     }

@@ -5,6 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayDeque;
@@ -50,7 +51,7 @@ public final class StoreJdbcTemplate extends JdbcTemplate {
     }
 
     /** False if PostgreSQL is known to plan each statement of this connection anew. */
-    boolean mayKeepPlans() {
+    public boolean mayKeepPlans() {
         return mayKeepPlans;
     }
 
@@ -59,7 +60,7 @@ public final class StoreJdbcTemplate extends JdbcTemplate {
      * trip and a transaction, so they also share a session behind a pooler. {@code onRow} sees its rows first, and may
      * throw.
      */
-    <T> T withPrelude(String select, RowCallbackHandler onRow, Function<JdbcTemplate, T> statements) {
+    public <T> T withPrelude(String select, RowCallbackHandler onRow, Function<JdbcTemplate, T> statements) {
         preludes.addLast(new Prelude(PostgresqlStatements.onPrimary(select), onRow));
         try {
             return statements.apply(this);
@@ -75,6 +76,15 @@ public final class StoreJdbcTemplate extends JdbcTemplate {
                 .flatMap(from -> IntStream.of(
                         super.batchUpdate(sql, rows.subList(from, Math.min(from + BATCH_ROWS, rows.size())))))
                 .toArray();
+    }
+
+    /** Passes each row of the present result of a statement to a handler. */
+    public static void readRows(Statement statement, RowCallbackHandler onRow) throws SQLException {
+        try (ResultSet rows = statement.getResultSet()) {
+            while (rows.next()) {
+                onRow.processRow(rows);
+            }
+        }
     }
 
     /** The handler of a proxy for a connection, or for one of its statements. */
@@ -128,7 +138,7 @@ public final class StoreJdbcTemplate extends JdbcTemplate {
                     execute(method.getDeclaringClass().getMethod("execute", method.getParameterTypes()), arguments);
             boolean hasRows = true;
             for (Prelude prelude : preludes) {
-                StatementPipeline.readRows(statement, prelude.onRow());
+                readRows(statement, prelude.onRow());
                 hasRows = statement.getMoreResults();
             }
             return switch (method.getName()) {

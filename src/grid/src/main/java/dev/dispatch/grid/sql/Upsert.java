@@ -53,48 +53,48 @@ public final class Upsert {
         return "SELECT " + columns + " FROM " + table + " ";
     }
 
-    String table() {
+    public String table() {
         return table;
     }
 
-    String columns() {
+    public String columns() {
         return columns;
     }
 
-    List<String> names() {
+    public List<String> names() {
         return names;
     }
 
-    List<String> keyNames() {
+    public List<String> keyNames() {
         return names.subList(0, keys);
     }
 
-    String key() {
+    public String key() {
         return String.join(", ", keyNames());
     }
 
     /** Assigns the columns outside the key from the row {@code excluded}. */
-    String assignments() {
+    public String assignments() {
         return assignments;
     }
 
     /** The statement of PostgreSQL and SQLite, for the rows of a VALUES clause or a query. */
-    String onConflict(String source) {
+    public String onConflict(String source) {
         return "INSERT INTO %s AS old (%s) %s ON CONFLICT (%s) DO UPDATE SET %s%s"
                 .formatted(table, columns, source, key(), assignments(), where);
     }
 
     /** Begins a plain insert. */
-    String insertInto() {
+    public String insertInto() {
         return "INSERT INTO " + table + " (" + columns + ") ";
     }
 
     /** A parameter for each column. */
-    String parameters() {
+    public String parameters() {
         return "?" + ",?".repeat(names.size() - 1);
     }
 
-    static String join(List<String> words, String format, String separator) {
+    public static String join(List<String> words, String format, String separator) {
         return words.stream().map(format::formatted).collect(Collectors.joining(separator));
     }
 }
