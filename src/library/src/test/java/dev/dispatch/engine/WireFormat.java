@@ -8,7 +8,7 @@ import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.version.MemberVersion;
 import dev.dispatch.engine.cluster.protocol.DurableCommand;
 import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.MessageIntake;
+import dev.dispatch.engine.model.RosterMail;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.WorkerRosterSnapshot;
@@ -56,7 +56,7 @@ public final class WireFormat {
     static final Map<Class<?>, String> ORDINALS = Map.of(
             SampleBatch.STATUS, "frame-status",
             TurnResult.Outcome.class, "turn-outcome",
-            MessageIntake.SendResult.class, "send-result",
+            RosterMail.SendResult.class, "send-result",
             CommandHandler.UpdateResult.class, "update-result",
             SaveLog.Comparison.class, "comparison",
             ApplyOutbox.Result.class, "outbox-result",

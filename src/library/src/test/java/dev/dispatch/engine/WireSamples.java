@@ -119,7 +119,7 @@ final class WireSamples {
         WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
         roster.calls().enlist(new UUID(0, 1), NewWorkers.of(WORKERS), NOW);
         Message message = new Message(new UUID(2, 3), "Max", "type", STATE, "key", NOW, null, null);
-        roster.mail().intake().send(message, null, KeyCheck.NONE, 1, NOW);
+        roster.mail().send(message, null, KeyCheck.NONE, 1, NOW);
         long revision = roster.extras().entries()[0].revision();
         roster.terminate(new UUID(0, 4), WorkerSelection.named(List.of("Max")), NOW + 1);
         Mark mark = Objects.requireNonNull(roster.extras().saves()).mark();

@@ -51,9 +51,9 @@ public final class CommandHandler {
     private final WorkerLifecycle lifecycle;
     private final ChangeTracker changes;
     private final DueTurns dueTurns;
-    private final Succession succession;
+    private final RosterMail mail;
     private final RosterStatistics statistics;
-    private final TurnLoopNotifier home;
+    private final TurnLoopNotifier turnLoop;
 
     CommandHandler(
             Roster roster,
@@ -61,17 +61,17 @@ public final class CommandHandler {
             WorkerLifecycle lifecycle,
             ChangeTracker changes,
             DueTurns dueTurns,
-            Succession succession,
+            RosterMail mail,
             RosterStatistics statistics,
-            TurnLoopNotifier home) {
+            TurnLoopNotifier turnLoop) {
         this.roster = roster;
         this.workers = workers;
         this.lifecycle = lifecycle;
         this.changes = changes;
         this.dueTurns = dueTurns;
-        this.succession = succession;
+        this.mail = mail;
         this.statistics = statistics;
-        this.home = home;
+        this.turnLoop = turnLoop;
     }
 
     /** Runs a command whose caller waits for the store. A turn that would see a state from this command waits too. */
@@ -79,7 +79,7 @@ public final class CommandHandler {
         try {
             return changes.runAwaited(command);
         } finally {
-            home.stopDeferring();
+            turnLoop.stopDeferring();
         }
     }
 
@@ -93,7 +93,7 @@ public final class CommandHandler {
                 byName.keySet(),
                 now,
                 (name, enlistedAt) -> lifecycle.enlist(Objects.requireNonNull(byName.get(name)), enlistedAt, now));
-        byName.keySet().forEach(succession::keepWorker);
+        byName.keySet().forEach(mail::keepWorker);
         return enlisted;
     }
 
@@ -123,7 +123,7 @@ public final class CommandHandler {
         deferWakeUp(now);
         statistics.recordWaitIfOverdue(slot, now);
         lifecycle.update(slot, entry, state, isEqual, next, now);
-        succession.keepWorker(name);
+        mail.keepWorker(name);
         return remember(command, UpdateResult.MADE);
     }
 
@@ -199,12 +199,12 @@ public final class CommandHandler {
                 case RESUME -> {
                     lifecycle.resume(slot, entry, now);
                     if (workers.firstMessage(slot) != null) {
-                        home.askForExchange(); // whose answer tells the home if a caller waits
+                        turnLoop.askForExchange(); // whose answer tells the home if a caller waits
                     }
                 }
                 case PAUSE -> {
                     lifecycle.pause(slot, entry, now);
-                    home.withdraw(entry.attempt());
+                    turnLoop.withdraw(entry.attempt());
                 }
             }
             changed++;
@@ -215,13 +215,13 @@ public final class CommandHandler {
     /** Delays the next attempt, so that the caller of a refused update can retry before it. */
     private void holdForUpdate(int slot, WorkerEntry entry, long now) {
         lifecycle.hold(slot, entry, entry.holds().forUpdate(now + YIELD_MILLIS));
-        home.endPipeline(entry);
+        turnLoop.endPipeline(entry);
     }
 
     /** Spares the home a useless exchange. If the caller waits for the store, the turn cannot begin before the save. */
     private void deferWakeUp(long now) {
         if (changes.isCallerWaiting()) {
-            home.deferUntil(now + TurnLoopNotifier.SAVE_RECHECK_MILLIS);
+            turnLoop.deferUntil(now + TurnLoopNotifier.SAVE_RECHECK_MILLIS);
         }
     }
 

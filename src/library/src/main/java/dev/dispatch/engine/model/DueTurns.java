@@ -39,7 +39,7 @@ final class DueTurns {
     private final WorkerLifecycle lifecycle;
     private final ChangeTracker changes;
     private final RunningAttempts attempts;
-    private final RepeatFilter repeats;
+    private final RosterMail mail;
     private final RosterStatistics statistics;
 
     /** The workers that the last hand-out skipped because the store did not have a call yet. */
@@ -52,13 +52,13 @@ final class DueTurns {
             WorkerLifecycle lifecycle,
             ChangeTracker changes,
             RunningAttempts attempts,
-            RepeatFilter repeats,
+            RosterMail mail,
             RosterStatistics statistics) {
         this.workers = workers;
         this.lifecycle = lifecycle;
         this.changes = changes;
         this.attempts = attempts;
-        this.repeats = repeats;
+        this.mail = mail;
         this.statistics = statistics;
     }
 
@@ -208,7 +208,7 @@ final class DueTurns {
 
         private void begin(int slot, WorkerEntry entry, @Nullable Envelope message) {
             statistics.recordWait(slot, now);
-            boolean isRepeat = message != null && repeats.isRepeat(message, now);
+            boolean isRepeat = message != null && mail.hasKey(message.message(), now);
             lifecycle.begin(slot, entry, exchange.firstToken() + due.size(), exchange, message, isRepeat);
             due.add(workers.asStored(slot));
             if (changes.recordsAttemptsOf(entry)) {
@@ -230,7 +230,7 @@ final class DueTurns {
                     .takeWhile(each -> each.status() == Envelope.Status.WAITING
                             && each.dueAt() <= Math.min(now, workers.nextTurnAt[slot])
                             && !mustWait(each, request)
-                            && !repeats.isRepeat(each, now)
+                            && !mail.hasKey(each.message(), now)
                             && (each.message().key() == null
                                     || keys.add(each.message().key())))
                     .toList();

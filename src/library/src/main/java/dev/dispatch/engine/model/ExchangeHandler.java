@@ -22,7 +22,7 @@ final class ExchangeHandler {
     private final OutboxHandler outbox;
     private final RosterMail mail;
     private final VersionClock versions;
-    private final TurnLoopNotifier home;
+    private final TurnLoopNotifier turnLoop;
 
     /**
      * The first token of the latest exchange of each process. An older exchange can arrive late, and must change
@@ -40,7 +40,7 @@ final class ExchangeHandler {
             OutboxHandler outbox,
             RosterMail mail,
             VersionClock versions,
-            TurnLoopNotifier home) {
+            TurnLoopNotifier turnLoop) {
         this.roster = roster;
         this.clock = clock;
         this.attempts = attempts;
@@ -48,7 +48,7 @@ final class ExchangeHandler {
         this.outbox = outbox;
         this.mail = mail;
         this.versions = versions;
-        this.home = home;
+        this.turnLoop = turnLoop;
     }
 
     Answer execute(Exchange exchange, @Nullable Watcher watcher) {
@@ -75,21 +75,21 @@ final class ExchangeHandler {
         UUID member = exchange.here().centerId();
         boolean wasWatched = roster.isServedBy(member);
         if (!member.equals(homeMember)) {
-            home.announceReplacement();
+            turnLoop.announceReplacement();
             homeMember = member;
             outbox.startTimeouts(exchange.now());
         }
         versions.setInMinority(request.isInMinority());
 
         // The answer has the next deadline, so the changes below need no announcement
-        home.beginExchange(watcher);
+        turnLoop.beginExchange(watcher);
         mail.expire(exchange.now());
         long[] revoked = attempts.reconcile(exchange);
         Answer answer = dueTurns.handOut(exchange, request, revoked, watcher != null && watcher.takesPipelines())
                 .with(
                         mail.takeEvents(exchange.now()),
                         Math.min(mail.nextCleanupAt(), mail.followUps().nextReportAt()));
-        home.attach(watcher, answer.nextTurnAt());
+        turnLoop.attach(watcher, answer.nextTurnAt());
 
         if (watcher != null && !wasWatched) {
             attempts.withdrawPaused();

@@ -29,14 +29,14 @@ public final class MailOperations {
     private final Mailboxes mailboxes;
     private final RosterMail mail;
     private final ChangeTracker changes;
-    private final TurnLoopNotifier home;
+    private final TurnLoopNotifier turnLoop;
 
-    MailOperations(EntryColumns workers, RosterMail mail, ChangeTracker changes, TurnLoopNotifier home) {
+    MailOperations(EntryColumns workers, RosterMail mail, ChangeTracker changes, TurnLoopNotifier turnLoop) {
         this.workers = workers;
         this.mailboxes = workers.mailboxes;
         this.mail = mail;
         this.changes = changes;
-        this.home = home;
+        this.turnLoop = turnLoop;
     }
 
     /** A view of the waiting messages of a worker, in their order. */
@@ -45,7 +45,7 @@ public final class MailOperations {
     }
 
     public Stream<Envelope> deadLetters() {
-        return mailboxes.deadLetters().stream().filter(each -> !mail.outcomes().isHidden(each));
+        return mailboxes.deadLetters().stream().filter(each -> !mail.isHidden(each));
     }
 
     /** Waiting messages come in the order of their mailboxes, and dead letters in any order. */
@@ -62,21 +62,19 @@ public final class MailOperations {
     private Stream<Envelope> deadLetters(Set<UUID> ids) {
         return ids.isEmpty()
                 ? deadLetters()
-                : ids.stream()
-                        .map(mailboxes::findDeadLetter)
-                        .filter(each -> each != null && !mail.outcomes().isHidden(each));
+                : ids.stream().map(mailboxes::findDeadLetter).filter(each -> each != null && !mail.isHidden(each));
     }
 
     public MailCount count() {
         return new MailCount(
                 mailboxes.waiting(),
                 mailboxes.oldestSentAt(),
-                mailboxes.deadLetters().size() - mail.outcomes().countHidden());
+                mailboxes.deadLetters().size() - mail.countHidden());
     }
 
     /**
      * Moves a dead letter to the end of its mailbox, or makes the retry of a first message due now. Returns false if
-     * there is no such message, or if {@link MessageIntake#send} would refuse it. The caller brings the body, which the
+     * there is no such message, or if {@link RosterMail#send} would refuse it. The caller brings the body, which the
      * roster may have left to the store.
      */
     public boolean retry(Message message, @Nullable NewWorker initial, int limit, long now) {
@@ -86,14 +84,14 @@ public final class MailOperations {
             return false;
         }
         if (envelope.equals(mailboxes.first(name))) {
-            mail.writer().replaceFirst(envelope.postponed(envelope.failure(), Math.min(envelope.dueAt(), now)));
+            mail.replaceFirst(envelope.postponed(envelope.failure(), Math.min(envelope.dueAt(), now)));
             return true;
         }
-        if (!envelope.isDead() || mail.intake().check(name, initial, limit) != MessageIntake.SendResult.ACCEPTED) {
+        if (!envelope.isDead() || mail.check(name, initial, limit) != RosterMail.SendResult.ACCEPTED) {
             return false;
         }
         mailboxes.remove(envelope);
-        changes.mailChanged(mail.intake().append(message, initial, now, now));
+        changes.mailChanged(mail.append(message, initial, now, now));
         return true;
     }
 
@@ -115,12 +113,12 @@ public final class MailOperations {
         }
         int slot = workers.find(name);
         if (slot != NameIndex.ABSENT && !envelope.isDead()) {
-            home.endPipeline(workers.entry(slot)); // it may have this message
+            turnLoop.endPipeline(workers.entry(slot)); // it may have this message
         }
-        mail.writer().remove(envelope);
-        mail.outcomes().reply(envelope.message(), 0, null, "An operator has discarded the message", now);
+        mail.remove(envelope);
+        mail.reply(envelope.message(), 0, null, "An operator has discarded the message", now);
         if (envelope.status() == Envelope.Status.CREATING) {
-            mail.succession().undoCreation(name, now);
+            mail.undoCreation(name, now);
         }
         return true;
     }
@@ -137,7 +135,7 @@ public final class MailOperations {
     private @Nullable Envelope findIdle(String name, UUID id) {
         Envelope dead = mailboxes.findDeadLetter(id);
         if (dead != null) {
-            return dead.name().equals(name) && !mail.outcomes().isHidden(dead) ? dead : null;
+            return dead.name().equals(name) && !mail.isHidden(dead) ? dead : null;
         }
         int slot = workers.find(name);
         int running = slot != NameIndex.ABSENT && workers.entry(slot).isReceiving() ? 1 : 0;

@@ -15,13 +15,13 @@ public final class OutboxHandler {
     private final EntryColumns workers;
     private final WorkerLifecycle lifecycle;
     private final ChangeTracker changes;
-    private final TurnLoopNotifier home;
+    private final TurnLoopNotifier turnLoop;
 
-    OutboxHandler(EntryColumns workers, WorkerLifecycle lifecycle, ChangeTracker changes, TurnLoopNotifier home) {
+    OutboxHandler(EntryColumns workers, WorkerLifecycle lifecycle, ChangeTracker changes, TurnLoopNotifier turnLoop) {
         this.workers = workers;
         this.lifecycle = lifecycle;
         this.changes = changes;
-        this.home = home;
+        this.turnLoop = turnLoop;
     }
 
     /** Whether this replica has applied a row that no save has deleted yet. */
@@ -88,7 +88,7 @@ public final class OutboxHandler {
             WorkerEntry entry = workers.entry(slot);
             lifecycle.hold(slot, entry, entry.holds().forOutbox(until));
             if (until != 0) {
-                home.endPipeline(entry);
+                turnLoop.endPipeline(entry);
             }
         }
     }

@@ -29,7 +29,7 @@ final class RunningAttempts {
     private final WorkerLifecycle lifecycle;
     private final RosterMail mail;
     private final RosterStatistics statistics;
-    private final TurnLoopNotifier home;
+    private final TurnLoopNotifier turnLoop;
     private final CrashSuspicion suspicion = new CrashSuspicion();
 
     /**
@@ -49,12 +49,12 @@ final class RunningAttempts {
             WorkerLifecycle lifecycle,
             RosterMail mail,
             RosterStatistics statistics,
-            TurnLoopNotifier home) {
+            TurnLoopNotifier turnLoop) {
         this.workers = workers;
         this.lifecycle = lifecycle;
         this.mail = mail;
         this.statistics = statistics;
-        this.home = home;
+        this.turnLoop = turnLoop;
     }
 
     /**
@@ -96,16 +96,16 @@ final class RunningAttempts {
         if (result.outcome() == TurnResult.Outcome.OUT_OF_MEMORY) {
             crash(slot, entry, now);
         } else if (entry.isReceiving()) {
-            mail.results().endAttempt(slot, entry, result, now);
+            mail.endAttempt(slot, entry, result, now);
         } else {
             endTurn(slot, entry, result, now, mustSave || result.effects() != null);
         }
-        mail.results().commitEffects(result, now);
+        mail.commitEffects(result, now);
         if (result.continues()) {
             continueWithNextMessage(slot, entry.runningAttempt(), result);
         }
         if (entry.crashes() > 0) {
-            home.askForSave(); // or the crash of the next suspect would count for this worker, too
+            turnLoop.askForSave(); // or the crash of the next suspect would count for this worker, too
         }
     }
 
@@ -128,7 +128,7 @@ final class RunningAttempts {
             default -> lifecycle.fail(slot, entry, result, now, mustSave);
         }
         if (result.outcome() == TurnResult.Outcome.GAVE_UP || result.outcome() == TurnResult.Outcome.SKIPPED) {
-            home.reportGaveUp(new RosterEvents.GaveUp(
+            turnLoop.reportGaveUp(new RosterEvents.GaveUp(
                     result.name(),
                     entry.failedAttempts() + 1,
                     result.failure(),
@@ -159,15 +159,14 @@ final class RunningAttempts {
             lastPositionAtCrash = workers.mailboxes.lastPosition();
         }
         if (entry.isSuspect() && entry.isReceiving()) {
-            mail.outcomes()
-                    .giveUpFirst(
-                            slot,
-                            "An instance ended or ran out of memory during this message, " + (entry.crashes() + 1)
-                                    + " times in a row",
-                            now);
+            mail.giveUpFirst(
+                    slot,
+                    "An instance ended or ran out of memory during this message, " + (entry.crashes() + 1)
+                            + " times in a row",
+                    now);
         } else if (entry.isSuspect()) {
             int crashes = entry.crashes() + 1;
-            home.reportGaveUp(
+            turnLoop.reportGaveUp(
                     new RosterEvents.GaveUp(workers.name[slot], crashes, CrashSuspicion.reasonOfPause(crashes), true));
         }
     }
@@ -221,7 +220,7 @@ final class RunningAttempts {
     /** Keeps track of the attempt of a worker that is being terminated. */
     void addOrphan(String name, Attempt attempt) {
         orphans.put(name, attempt);
-        home.withdraw(attempt);
+        turnLoop.withdraw(attempt);
     }
 
     boolean hasOrphan(String name) {
@@ -233,7 +232,7 @@ final class RunningAttempts {
         for (int slot : workers.running()) {
             WorkerEntry entry = workers.entry(slot);
             if (entry.paused()) {
-                home.withdraw(entry.attempt());
+                turnLoop.withdraw(entry.attempt());
             }
         }
     }

@@ -261,7 +261,7 @@ final class WorkerLifecycle {
 
     /**
      * Ends the attempt of a message, whether or not it has succeeded. The scheduled turn keeps its time, its id and its
-     * backoff, unless the message has moved it. {@link MessageResults} changes the mailbox.
+     * backoff, unless the message has moved it. {@link RosterMail} changes the mailbox.
      */
     void receive(int slot, WorkerEntry entry, TurnResult result, long now) {
         EntryBuilder next = afterResult(entry, result, now);

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link DueTurns#handOut} picks the worker, and {@link WorkerLifecycle#begin} gives its attempt a fencing token.
  *       The {@code TurnLoop} of the instance then runs that attempt.
  *   <li>{@link RunningAttempts#reconcile} drops a result with another token. It passes a valid result to
- *       {@link WorkerLifecycle}, or to {@link MessageResults} for a message. They store the deadline that the result
+ *       {@link WorkerLifecycle}, or to {@link RosterMail} for a message. They store the deadline that the result
  *       carries. If the instance is lost before it reports a result, the turn is due again, and {@link CrashSuspicion}
  *       counts the crash.
  * </ol>
@@ -56,7 +56,7 @@ public final class WorkerRoster extends Roster {
 
     private final VersionClock versions = new VersionClock();
     private final CallerTraces traces = new CallerTraces();
-    private final TurnLoopNotifier home;
+    private final TurnLoopNotifier turnLoop;
     private final EntryColumns workers;
     private final ChangeTracker changes;
     private final RosterStatistics statistics;
@@ -75,24 +75,24 @@ public final class WorkerRoster extends Roster {
         this(null, new TurnLoopNotifier());
     }
 
-    private WorkerRoster(@Nullable SaveLog log, TurnLoopNotifier home) {
-        this(log, home, new EntryColumns(home::announceDeadline));
+    private WorkerRoster(@Nullable SaveLog log, TurnLoopNotifier turnLoop) {
+        this(log, turnLoop, new EntryColumns(turnLoop::announceDeadline));
     }
 
-    private WorkerRoster(@Nullable SaveLog log, TurnLoopNotifier home, EntryColumns workers) {
+    private WorkerRoster(@Nullable SaveLog log, TurnLoopNotifier turnLoop, EntryColumns workers) {
         super(workers, new Tombstones(HashedTombstoneTable::new));
-        this.home = home;
+        this.turnLoop = turnLoop;
         this.workers = workers;
         changes = new ChangeTracker(workers, log);
         statistics = new RosterStatistics(workers, versions, traces);
         lifecycle = new WorkerLifecycle(this, workers, changes, versions, traces);
-        mail = new RosterMail(this, workers, lifecycle, changes, statistics, home);
-        attempts = new RunningAttempts(workers, lifecycle, mail, statistics, home);
-        dueTurns = new DueTurns(workers, lifecycle, changes, attempts, mail.repeats(), statistics);
-        outbox = new OutboxHandler(workers, lifecycle, changes, home);
+        mail = new RosterMail(this, workers, lifecycle, changes, statistics, turnLoop);
+        attempts = new RunningAttempts(workers, lifecycle, mail, statistics, turnLoop);
+        dueTurns = new DueTurns(workers, lifecycle, changes, attempts, mail, statistics);
+        outbox = new OutboxHandler(workers, lifecycle, changes, turnLoop);
         clock = new RosterClock(processedCommands(), workers, lifecycle, mail);
-        exchanges = new ExchangeHandler(this, clock, attempts, dueTurns, outbox, mail, versions, home);
-        calls = new CommandHandler(this, workers, lifecycle, changes, dueTurns, mail.succession(), statistics, home);
+        exchanges = new ExchangeHandler(this, clock, attempts, dueTurns, outbox, mail, versions, turnLoop);
+        calls = new CommandHandler(this, workers, lifecycle, changes, dueTurns, mail, statistics, turnLoop);
     }
 
     /**
@@ -132,7 +132,7 @@ public final class WorkerRoster extends Roster {
     @Override
     public int terminate(UUID command, WorkerSelection selection, long now) {
         if (selection.filter() == null && processedCommands().answerTo(command) == null) {
-            mail.succession().terminateSuccessors(selection.selectsName(), now);
+            mail.terminateSuccessors(selection.selectsName(), now);
         }
         return super.terminate(command, selection, now);
     }
@@ -146,7 +146,7 @@ public final class WorkerRoster extends Roster {
         }
         String name = workers.name[slot];
         lifecycle.terminate(slot, entry, now);
-        mail.succession().giveUpAll(name, Succession.TERMINATED, now);
+        mail.giveUpAll(name, RosterMail.TERMINATED, now);
     }
 
     // Messages
@@ -156,7 +156,7 @@ public final class WorkerRoster extends Roster {
     }
 
     public MailOperations mailOperations() {
-        return new MailOperations(workers, mail, changes, home);
+        return new MailOperations(workers, mail, changes, turnLoop);
     }
 
     // Turns
@@ -180,12 +180,12 @@ public final class WorkerRoster extends Roster {
 
     @Override
     public boolean isServedBy(UUID member) {
-        return member.equals(exchanges.homeMember()) && home.hasWatcher();
+        return member.equals(exchanges.homeMember()) && turnLoop.hasWatcher();
     }
 
     /** Tells the watcher that this object is no longer used. */
     public void discard() {
-        home.announceReplacement();
+        turnLoop.announceReplacement();
     }
 
     // The outbox
@@ -218,9 +218,9 @@ public final class WorkerRoster extends Roster {
      * @param found the mark that the store had at some time in this epoch of the member list
      */
     public SaveLog.Comparison compare(Mark known, Mark found, long epoch) {
-        mail.intake().wakeForSaved(found);
+        mail.wakeForSaved(found);
         SaveLog.Comparison comparison = saveLog().compare(known, found, epoch, workers.mailboxes);
-        home.announceAfterSave(workers.deadlines.earliest());
+        turnLoop.announceAfterSave(workers.deadlines.earliest());
         return comparison;
     }
 

@@ -33,7 +33,7 @@ class MailClientTests {
     void lettersThatDieAgainDuringABulkRetryAreRetriedOnce() {
         int names = 7;
         for (int number = 0; number < 2 * names; number++) {
-            roster.mail().intake().forward(message("W" + number % names), null, KeyCheck.NONE, LIMIT, 1);
+            roster.mail().forward(message("W" + number % names), null, KeyCheck.NONE, LIMIT, 1);
         }
         betweenCopies =
                 () -> roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), System.currentTimeMillis());
@@ -48,8 +48,8 @@ class MailClientTests {
     @Test
     void workerThatAMessageHasCreatedEndsWhenAllItsMessagesAreDiscarded() {
         Message first = message("Ada");
-        roster.mail().intake().send(first, worker("Ada"), KeyCheck.NONE, LIMIT, 1);
-        roster.mail().intake().send(message("Ada"), worker("Ada"), KeyCheck.NONE, LIMIT, 1);
+        roster.mail().send(first, worker("Ada"), KeyCheck.NONE, LIMIT, 1);
+        roster.mail().send(message("Ada"), worker("Ada"), KeyCheck.NONE, LIMIT, 1);
         MessageSelection mailbox = MessageSelection.waiting(List.of("Ada"));
 
         assertThat(client.discard(mailbox.withIds(Set.of(first.id()))).messages())

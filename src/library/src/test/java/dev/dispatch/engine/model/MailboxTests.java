@@ -80,7 +80,6 @@ class MailboxTests {
     /** The text is also the idempotency key. */
     private int send(String text, Message.@Nullable Caller caller) {
         return roster.mail()
-                .intake()
                 .send(
                         new Message(UUID.randomUUID(), "Ada", text, new byte[0], text, now, null, caller),
                         ADA,
@@ -174,18 +173,18 @@ class MailboxTests {
     }
 
     private Message awaitingSuccessor() {
-        return roster.mail().succession().awaitingSuccessor().findFirst().orElseThrow();
+        return roster.mail().awaitingSuccessor().findFirst().orElseThrow();
     }
 
     @Test
     void onlyAMessageThatIsNoRepeatCreatesASuccessor() {
         Message repeat = finishBefore("repeat", "new");
-        roster.mail().succession().passOn(repeat, KeyCheck.STORED, ADA, now);
-        roster.mail().succession().passOn(repeat, KeyCheck.STORED, ADA, now);
+        roster.mail().passOn(repeat, KeyCheck.STORED, ADA, now);
+        roster.mail().passOn(repeat, KeyCheck.STORED, ADA, now);
         assertThat(roster.find("Ada")).isNull();
         assertThat(waiting()).containsExactly("new");
 
-        roster.mail().succession().passOn(awaitingSuccessor(), KeyCheck.NONE, ADA, now);
+        roster.mail().passOn(awaitingSuccessor(), KeyCheck.NONE, ADA, now);
         handle();
         assertThat(waiting()).isEmpty();
     }
@@ -214,7 +213,7 @@ class MailboxTests {
         assertThat(deadLetters()).isEmpty();
         assertThat(roster.mail().takeEvents(now).hasFollowUps()).isTrue();
 
-        roster.mail().repeats().settle(saved.get(0).id(), isRepeat ? KeyCheck.STORED : KeyCheck.NONE, now);
+        roster.mail().settle(saved.get(0).id(), isRepeat ? KeyCheck.STORED : KeyCheck.NONE, now);
 
         assertThat(deadLetters()).hasSize(isRepeat ? 0 : 1);
         assertThat(checkpoint().mail().messages())
@@ -227,11 +226,11 @@ class MailboxTests {
         useStore();
         for (String text : List.of("new", "repeat")) {
             Message message = new Message(UUID.randomUUID(), "Ada", text, new byte[0], text, now, null, null);
-            roster.mail().intake().forward(message, ADA, KeyCheck.FAILED, 10, now);
+            roster.mail().forward(message, ADA, KeyCheck.FAILED, 10, now);
         }
         assertThat(roster.find("Ada")).isNull();
 
-        roster.mail().succession().passOn(awaitingSuccessor(), KeyCheck.NONE, ADA, now);
+        roster.mail().passOn(awaitingSuccessor(), KeyCheck.NONE, ADA, now);
         handle();
         end(begin(), Outcome.DUPLICATE);
 
@@ -254,8 +253,8 @@ class MailboxTests {
     void terminatePreventsASuccessor() {
         Message first = finishBefore("a");
         roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), now);
-        roster.mail().succession().passOn(first, KeyCheck.NONE, ADA, now);
-        roster.mail().repeats().settle(first.id(), KeyCheck.NONE, now);
+        roster.mail().passOn(first, KeyCheck.NONE, ADA, now);
+        roster.mail().settle(first.id(), KeyCheck.NONE, now);
 
         assertThat(roster.find("Ada")).isNull();
         assertThat(deadLetters()).containsExactly("a");
@@ -265,7 +264,7 @@ class MailboxTests {
     void enlistedWorkerTakesOverTheMailboxOfAFinishedOne() {
         finishBefore("repeat");
         roster.calls().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ADA)), now);
-        assertThat(roster.mail().succession().awaitingSuccessor()).isEmpty();
+        assertThat(roster.mail().awaitingSuccessor()).isEmpty();
         end(begin(), Outcome.DUPLICATE);
 
         assertThat(roster.find("Ada")).isNotNull();
@@ -417,7 +416,6 @@ class MailboxTests {
         long ahead = now + 3_600_000;
         roster.setTime(ahead, now);
         roster.mail()
-                .intake()
                 .send(
                         new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, ahead, null, null),
                         ADA,
@@ -534,7 +532,6 @@ class MailboxTests {
         assertThat(deadLetters()).isEmpty();
         if (claims) {
             roster.mail()
-                    .outcomes()
                     .claim(
                             Objects.requireNonNull(running.runningAttempt().message())
                                     .id(),
@@ -570,7 +567,7 @@ class MailboxTests {
         roster.extras()
                 .mail()
                 .messages()
-                .forEach(each -> roster.mail().intake().forward(each.message(), ADA, KeyCheck.NONE, 10, now));
+                .forEach(each -> roster.mail().forward(each.message(), ADA, KeyCheck.NONE, 10, now));
 
         assertThat(waiting()).containsExactly("b");
         assertThat(deadLetters()).containsExactly("a");
@@ -584,7 +581,7 @@ class MailboxTests {
         commit(first);
         handle();
 
-        roster.mail().intake().forward(first.mail().messages().get(0).message(), ADA, KeyCheck.NONE, 10, now);
+        roster.mail().forward(first.mail().messages().get(0).message(), ADA, KeyCheck.NONE, 10, now);
         end(begin(), Outcome.DUPLICATE);
 
         assertThat(checkpoint().mail().removed()).hasSize(1);
@@ -616,7 +613,6 @@ class MailboxTests {
     @Test
     void bulkActionSparesAnOldMessageThatArrivesLate() {
         roster.mail()
-                .intake()
                 .forward(
                         new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, now - 500, null, null),
                         ADA,

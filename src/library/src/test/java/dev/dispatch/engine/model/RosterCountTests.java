@@ -79,7 +79,7 @@ class RosterCountTests {
             case 0, 1 -> roster.calls().enlist(id, NewWorkers.of(List.of(worker)), now);
             case 2 -> roster.terminate(id, selection, now);
             case 3, 4 -> roster.calls().control(id, selection, oneOf(List.of(Control.values())), now);
-            case 5, 6, 7 -> roster.mail().intake().send(message(id, name), worker, KeyCheck.NONE, 5, now);
+            case 5, 6, 7 -> roster.mail().send(message(id, name), worker, KeyCheck.NONE, 5, now);
             case 8 ->
                 roster.mailOperations()
                         .deadLetters()

@@ -194,14 +194,14 @@ public final class ManualRoster<S> implements KindConnection<S> {
     public Reply awaitReply(Function<Message.Caller, Message> send, Duration timeout, CallerLimit.Wait wait) {
         Message message = send.apply(new Message.Caller(PROCESS, 0));
         clock.pass(Duration.ZERO);
-        Reply reply = roster.mail().outcomes().findReply(message.id());
+        Reply reply = roster.mail().findReply(message.id());
         if (reply == null) {
             throw ReplyWaiter.noReply(
                     message,
                     "the worker is paused or retries an earlier message, and the time of the test stands still",
                     null);
         }
-        roster.mail().outcomes().claim(message.id(), reply.token());
+        roster.mail().claim(message.id(), reply.token());
         return reply;
     }
 

@@ -64,8 +64,8 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
                     queue.firstOfEachTarget(Batch.MAX_SIZE)
                             .map(first -> Batch.startOf(first, queue.endsTargetOf(first.get(0))))
                             .toList(),
-                    mail.outcomes().unchecked().limit(Batch.MAX_SIZE).toList(),
-                    mail.succession().awaitingSuccessor().limit(Batch.MAX_SIZE).toList());
+                    mail.unchecked().limit(Batch.MAX_SIZE).toList(),
+                    mail.awaitingSuccessor().limit(Batch.MAX_SIZE).toList());
         }
     }
 
@@ -136,7 +136,6 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
             switch (row.operation()) {
                 case SEND -> {
                     return roster.mail()
-                            .intake()
                             .forward(Objects.requireNonNull(row.message()), row.worker(), KeyCheck.NONE, limit, now);
                 }
                 case PUT -> {

@@ -1,9 +1,6 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import dev.dispatch.engine.model.MessageIntake;
-import dev.dispatch.engine.model.MessageOutcomes;
-import dev.dispatch.engine.model.RepeatFilter;
-import dev.dispatch.engine.model.Succession;
+import dev.dispatch.engine.model.RosterMail;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
@@ -25,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 public interface MessageCommand extends WorkerCommand<Integer> {
 
     /**
-     * Answers the ordinal of the result of {@link MessageIntake#send}. A refusal is remembered too, so a late copy
-     * cannot overturn it.
+     * Answers the ordinal of the result of {@link RosterMail#send}. A refusal is remembered too, so a late copy cannot
+     * overturn it.
      */
     record Send(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now)
             implements MessageCommand {
@@ -41,7 +38,6 @@ public interface MessageCommand extends WorkerCommand<Integer> {
                     .once(
                             command,
                             () -> roster.mail()
-                                    .intake()
                                     .send(message, initial, key, limit, now)
                                     .ordinal());
         }
@@ -58,7 +54,7 @@ public interface MessageCommand extends WorkerCommand<Integer> {
 
         @Override
         public boolean isConflict(Integer answer) {
-            return answer != MessageIntake.SendResult.ACCEPTED.ordinal();
+            return answer != RosterMail.SendResult.ACCEPTED.ordinal();
         }
 
         @Override
@@ -79,8 +75,8 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.processedCommands().once(command, () -> {
-                roster.mail().intake().forward(message, initial, key, Integer.MAX_VALUE, now);
-                return MessageIntake.SendResult.ACCEPTED.ordinal();
+                roster.mail().forward(message, initial, key, Integer.MAX_VALUE, now);
+                return RosterMail.SendResult.ACCEPTED.ordinal();
             });
         }
     }
@@ -98,7 +94,7 @@ public interface MessageCommand extends WorkerCommand<Integer> {
 
     /**
      * Sends a message that has no outbox to wait in, so it may exceed the limit of the mailbox; see
-     * {@link MessageIntake#forward}.
+     * {@link RosterMail#forward}.
      */
     record Forward(Message message, @Nullable NewWorker initial, KeyCheck key, long now) implements MessageCommand {
         @Override
@@ -111,9 +107,7 @@ public interface MessageCommand extends WorkerCommand<Integer> {
             return roster.processedCommands()
                     .once(
                             message.id(),
-                            () -> roster.mail().intake().forward(message, initial, key, Integer.MAX_VALUE, now)
-                                    ? 1
-                                    : 0);
+                            () -> roster.mail().forward(message, initial, key, Integer.MAX_VALUE, now) ? 1 : 0);
         }
 
         @Override
@@ -122,7 +116,7 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         }
     }
 
-    /** Brings one check for each of these messages; see {@link RepeatFilter#settle}. */
+    /** Brings one check for each of these messages; see {@link RosterMail#settle}. */
     record Settle(List<UUID> messages, List<KeyCheck> keys, long now) implements MessageCommand {
         @Override
         public Settle at(long ownerTime) {
@@ -132,13 +126,13 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
             for (int i = 0; i < messages.size(); i++) {
-                roster.mail().repeats().settle(messages.get(i), keys.get(i), now);
+                roster.mail().settle(messages.get(i), keys.get(i), now);
             }
             return messages.size();
         }
     }
 
-    /** See {@link Succession#passOn}. */
+    /** See {@link RosterMail#passOn}. */
     record PassOn(Message checked, KeyCheck key, @Nullable NewWorker successor, long now) implements MessageCommand {
         @Override
         public PassOn at(long ownerTime) {
@@ -147,18 +141,17 @@ public interface MessageCommand extends WorkerCommand<Integer> {
 
         @Override
         public Integer run(WorkerRoster roster) {
-            roster.mail().succession().passOn(checked, key, successor, now);
+            roster.mail().passOn(checked, key, successor, now);
             return 1;
         }
     }
 
-    /** Answers 1 if {@link MessageOutcomes#claim} confirms the reply, else 0. */
+    /** Answers 1 if {@link RosterMail#claim} confirms the reply, else 0. */
     record ClaimReply(UUID command, String name, UUID message, long token, long now) implements MessageCommand {
 
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.processedCommands()
-                    .once(command, () -> roster.mail().outcomes().claim(message, token) ? 1 : 0);
+            return roster.processedCommands().once(command, () -> roster.mail().claim(message, token) ? 1 : 0);
         }
 
         @Override
@@ -181,13 +174,13 @@ public interface MessageCommand extends WorkerCommand<Integer> {
             WorkerRoster workers = (WorkerRoster) roster;
             boolean isWaiting = Stream.concat(
                             workers.mailOperations().mailbox(name).stream().map(Envelope::message),
-                            workers.mail().outcomes().unchecked())
+                            workers.mail().unchecked())
                     .anyMatch(each -> each.id().equals(message) && each.caller() != null);
             WorkerSnapshot worker = roster.find(name);
             boolean isPaused = worker != null
                     && WorkerEntry.of(worker).paused()
                     && !WorkerEntry.of(worker).isReceiving();
-            return new CallProgress(workers.mail().outcomes().findReply(message), isWaiting, isPaused);
+            return new CallProgress(workers.mail().findReply(message), isWaiting, isPaused);
         }
     }
 }
