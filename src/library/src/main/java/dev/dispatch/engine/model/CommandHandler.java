@@ -50,7 +50,7 @@ public final class CommandHandler {
     private final EntryColumns workers;
     private final WorkerLifecycle lifecycle;
     private final ChangeTracker changes;
-    private final DueTurns dueTurns;
+    private final ExchangeHandler exchanges;
     private final RosterMail mail;
     private final RosterStatistics statistics;
     private final TurnLoopNotifier turnLoop;
@@ -60,7 +60,7 @@ public final class CommandHandler {
             EntryColumns workers,
             WorkerLifecycle lifecycle,
             ChangeTracker changes,
-            DueTurns dueTurns,
+            ExchangeHandler exchanges,
             RosterMail mail,
             RosterStatistics statistics,
             TurnLoopNotifier turnLoop) {
@@ -68,7 +68,7 @@ public final class CommandHandler {
         this.workers = workers;
         this.lifecycle = lifecycle;
         this.changes = changes;
-        this.dueTurns = dueTurns;
+        this.exchanges = exchanges;
         this.mail = mail;
         this.statistics = statistics;
         this.turnLoop = turnLoop;
@@ -157,7 +157,7 @@ public final class CommandHandler {
             }
             return UpdateResult.OUTDATED;
         }
-        if (dueTurns.wasBlockedByCall(name, now, YIELD_MILLIS)) {
+        if (exchanges.wasBlockedByCommand(name, now, YIELD_MILLIS)) {
             // The turn comes first, or it would wait for one save after the other
             return remember(command, UpdateResult.OUTDATED);
         }

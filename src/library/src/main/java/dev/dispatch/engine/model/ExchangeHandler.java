@@ -1,26 +1,62 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Answer;
 import dev.dispatch.engine.model.value.Exchange.Request;
 import dev.dispatch.engine.model.value.Exchange.Watcher;
+import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.grid.roster.NameIndex;
 import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes an {@link Exchange}: records where the roster lives, ends the attempts that are over, and hands out due
- * turns.
+ * Executes an {@link Exchange}, the one request that a turn loop sends to a roster. It first ends the attempts that are
+ * over, and then hands out the due turns and messages, the oldest deadline first.
+ *
+ * <p>A due worker is skipped for now if its attempt is blocked. There are three reasons:
+ *
+ * <ul>
+ *   <li>The store lacks the state or the message that the attempt would start from.
+ *   <li>A terminated worker of the same name still runs.
+ *   <li>The worker is {@linkplain WorkerLifecycle#crash suspected of crashes}, and another suspect goes first.
+ * </ul>
+ *
+ * <p>Only the roster's owner gets turns. An exchange without a {@link Request} comes from a former owner, which
+ * delivers its last results after the roster has moved.
  */
 final class ExchangeHandler {
+
+    /** The turn loop asks again after this time for a blocked turn that no save will wake. */
+    private static final long RECHECK_MILLIS = 50;
+
+    /** Bounds the cost of an exchange, which ends its search after this many workers that wait for the store. */
+    private static final int MAX_UNSAVED_SKIPPED = 1_000;
+
+    /** The most messages that one attempt handles. */
+    private static final int MAX_PIPELINE = 128;
+
     private final Roster roster;
-    private final RosterClock clock;
+    private final EntryColumns workers;
+    private final WorkerLifecycle lifecycle;
+    private final ChangeTracker changes;
     private final RunningAttempts attempts;
-    private final DueTurns dueTurns;
-    private final OutboxHandler outbox;
     private final RosterMail mail;
+    private final OutboxHandler outbox;
+    private final RosterClock clock;
+    private final RosterStatistics statistics;
     private final VersionClock versions;
     private final TurnLoopNotifier turnLoop;
 
@@ -30,23 +66,38 @@ final class ExchangeHandler {
      */
     private final Map<UUID, Long> latestTokens = new TreeMap<>();
 
+    /**
+     * The member that has last asked for turns. It differs from the owner between a move and the new owner's first
+     * exchange. It is the nil id before the first exchange, and after a merge.
+     */
     private UUID homeMember = new UUID(0, 0);
+
+    /** The workers that the last hand-out skipped, because the caller of a command still waited for their save. */
+    private Set<String> blockedByCommands = Set.of();
+
+    private long lastHandOutAt;
 
     ExchangeHandler(
             Roster roster,
-            RosterClock clock,
+            EntryColumns workers,
+            WorkerLifecycle lifecycle,
+            ChangeTracker changes,
             RunningAttempts attempts,
-            DueTurns dueTurns,
-            OutboxHandler outbox,
             RosterMail mail,
+            OutboxHandler outbox,
+            RosterClock clock,
+            RosterStatistics statistics,
             VersionClock versions,
             TurnLoopNotifier turnLoop) {
         this.roster = roster;
-        this.clock = clock;
+        this.workers = workers;
+        this.lifecycle = lifecycle;
+        this.changes = changes;
         this.attempts = attempts;
-        this.dueTurns = dueTurns;
-        this.outbox = outbox;
         this.mail = mail;
+        this.outbox = outbox;
+        this.clock = clock;
+        this.statistics = statistics;
         this.versions = versions;
         this.turnLoop = turnLoop;
     }
@@ -60,13 +111,12 @@ final class ExchangeHandler {
             latestTokens.keySet().retainAll(request.processes());
         }
         latestTokens.put(exchange.process(), exchange.firstToken());
-        // A former home only delivers its last results
         return request == null
                 ? clock.runWithClockOf(exchange, () -> new Answer(attempts.reconcile(exchange)))
-                : executeAtHome(exchange, request, watcher);
+                : serveOwner(exchange, request, watcher);
     }
 
-    private Answer executeAtHome(Exchange exchange, Request request, @Nullable Watcher watcher) {
+    private Answer serveOwner(Exchange exchange, Request request, @Nullable Watcher watcher) {
         clock.set(exchange.now(), exchange.clusterTime());
         if (attempts.isMerged() && request.rewindsAfterMerge()) {
             clock.rewindAfterMerge(exchange.now());
@@ -81,11 +131,11 @@ final class ExchangeHandler {
         }
         versions.setInMinority(request.isInMinority());
 
-        // The answer has the next deadline, so the changes below need no announcement
+        // The changes below need not wake the turn loop, because the answer tells it the next deadline
         turnLoop.beginExchange(watcher);
         mail.expire(exchange.now());
         long[] revoked = attempts.reconcile(exchange);
-        Answer answer = dueTurns.handOut(exchange, request, revoked, watcher != null && watcher.takesPipelines())
+        Answer answer = handOut(exchange, request, revoked, watcher != null && watcher.takesPipelines())
                 .with(
                         mail.takeEvents(exchange.now()),
                         Math.min(mail.nextCleanupAt(), mail.followUps().nextReportAt()));
@@ -97,11 +147,213 @@ final class ExchangeHandler {
         return answer;
     }
 
-    void merge(ExchangeHandler side) {
-        side.latestTokens.forEach((process, token) -> latestTokens.merge(process, token, Math::max));
+    /** Begins as many attempts as the request allows, and returns the answer to the exchange. */
+    private Answer handOut(Exchange exchange, Request request, long[] revoked, boolean offersPipelines) {
+        long now = exchange.now();
+        DeadlineIndex deadlines = workers.deadlines;
+        if (!changes.isComparedIn(exchange.epoch())) {
+            // This replica may be stale, so all turns wait until it is compared with the store
+            long recheckAt = Math.max(deadlines.earliest(), now + TurnLoopNotifier.SAVE_RECHECK_MILLIS);
+            return Answer.withoutTurns(revoked, recheckAt, Roster.NEVER);
+        }
+        if (request.onlyCalled() && workers.calledNames().isEmpty()) {
+            // No deadline is needed, because the next message asks for an exchange
+            long dueSince = deadlines.earliest() == Roster.NEVER ? Roster.NEVER : workers.dueSince(deadlines.first());
+            return Answer.withoutTurns(revoked, Roster.NEVER, dueSince);
+        }
+        blockedByCommands = new HashSet<>();
+        lastHandOutAt = now;
+        if (request.limit() > 0) {
+            changes.onRequestForTurns(exchange.clusterTime(), request.recordsAttempts());
+        }
+        return new HandOut(exchange, request, offersPipelines && !request.onlyCalled()).run(revoked);
     }
 
-    /** The member that has last asked for turns; the nil id before the first, and after a merge. */
+    /** The search of one exchange for due workers, which collects the answer. */
+    private final class HandOut {
+        private final Exchange exchange;
+        private final Request request;
+        private final boolean offersPipelines;
+        private final long now;
+        private final List<WorkerSnapshot> due = new ArrayList<>();
+        private final Map<String, List<Envelope>> pipelines = new HashMap<>();
+        private long waitingSince = Roster.NEVER;
+        private long recordedAt;
+        private int suspects;
+        private boolean awaitsSave;
+
+        HandOut(Exchange exchange, Request request, boolean offersPipelines) {
+            this.exchange = exchange;
+            this.request = request;
+            this.offersPipelines = offersPipelines;
+            this.now = exchange.now();
+        }
+
+        Answer run(long[] revoked) {
+            if (request.skipsBacklog()) {
+                beginCalled();
+            }
+            long nextTurnAt = beginOldest(request.skipsBacklog() ? 0 : request.limit());
+            long nextCallAt = Roster.NEVER;
+            for (String name : workers.calledNames()) {
+                nextCallAt = Math.min(nextCallAt, callAt(workers.find(name)));
+            }
+            return new Answer(
+                    due,
+                    revoked,
+                    nextTurnAt,
+                    nextCallAt,
+                    waitingSince,
+                    suspects > 0,
+                    awaitsSave,
+                    recordedAt,
+                    true,
+                    RosterEvents.NONE,
+                    pipelines);
+        }
+
+        /** Begins attempts by their deadlines, and returns when the next one is due. */
+        private long beginOldest(int limit) {
+            DeadlineIndex deadlines = workers.deadlines;
+            long recheckAt = Roster.NEVER;
+            int unsaved = 0;
+            while (deadlines.earliest() <= now && unsaved < MAX_UNSAVED_SKIPPED) {
+                int slot = deadlines.first();
+                String name = workers.name[slot];
+                WorkerEntry entry = workers.entry(slot);
+                Envelope message = nextMessage(slot, request, now);
+                boolean isUnsaved = checkUnsaved(name, message);
+                boolean isBlocked = isUnsaved
+                        || attempts.hasOrphan(name)
+                        || (request.onlyCalled()
+                                && (message == null || !workers.calledNames().contains(name)));
+                if (!isBlocked && entry.isSuspect()) {
+                    suspects++;
+                    isBlocked = suspects > 1 || !request.takesSuspect();
+                }
+                if (!isBlocked && due.size() < limit) {
+                    begin(slot, entry, message);
+                    continue;
+                }
+                waitingSince = Math.min(waitingSince, workers.dueSince(slot));
+                if (!isBlocked) {
+                    break; // the turn loop can take no more turns
+                }
+                boolean awaitsCommand = request.awaitsCalls() && changes.isAwaited(name);
+                if (awaitsCommand) {
+                    blockedByCommands.add(name);
+                }
+                recheckAt = Math.min(
+                        recheckAt, now + (awaitsCommand ? TurnLoopNotifier.SAVE_RECHECK_MILLIS : RECHECK_MILLIS));
+                unsaved += isUnsaved ? 1 : 0;
+                deadlines.skip(slot);
+            }
+            long nextTurnAt = unsaved < MAX_UNSAVED_SKIPPED ? Math.min(recheckAt, deadlines.earliest()) : recheckAt;
+            deadlines.restoreSkipped();
+            return nextTurnAt;
+        }
+
+        /**
+         * Begins the next attempt of each worker for which a {@code Workers.call} waits, ahead of older turns. The
+         * oldest message comes first. The slot breaks ties, so that all replicas agree.
+         */
+        private void beginCalled() {
+            List<Integer> slots = workers.calledNames().stream()
+                    .map(workers::find)
+                    .filter(slot -> callAt(slot) <= now)
+                    .sorted(Comparator.<Integer>comparingLong(this::callAt).thenComparingInt(slot -> slot))
+                    .limit(request.limit())
+                    .toList();
+            slots.forEach(slot -> begin(slot, workers.entry(slot), nextMessage(slot, request, now)));
+        }
+
+        /** When a called worker can skip the backlog. A suspect never does, because suspects run one at a time. */
+        private long callAt(int slot) {
+            if (slot == NameIndex.ABSENT
+                    || workers.dueAt(slot) == Roster.NEVER
+                    || workers.entry(slot).isSuspect()) {
+                return Roster.NEVER;
+            }
+            String name = workers.name[slot];
+            long messageAt = Objects.requireNonNull(workers.firstMessage(slot)).dueAt();
+            boolean isBlocked = workers.dueAt(slot) > now
+                    || attempts.hasOrphan(name)
+                    || checkUnsaved(name, nextMessage(slot, request, now));
+            return isBlocked && messageAt <= now ? now + RECHECK_MILLIS : messageAt;
+        }
+
+        /** Returns whether the next attempt of a worker waits for the store, and notes that for the answer. */
+        private boolean checkUnsaved(String name, @Nullable Envelope message) {
+            boolean isUnsaved = (message != null && mustWait(message, request))
+                    || (request.awaitsCalls() && (changes.isAwaited(name) || changes.isBehindWith(name)))
+                    || (request.awaitsStore() && changes.isUnsaved(name));
+            awaitsSave |= isUnsaved;
+            return isUnsaved;
+        }
+
+        private void begin(int slot, WorkerEntry entry, @Nullable Envelope message) {
+            statistics.recordWait(slot, now);
+            boolean isRepeat = message != null && mail.hasKey(message.message(), now);
+            lifecycle.begin(slot, entry, exchange.firstToken() + due.size(), exchange, message, isRepeat);
+            due.add(workers.asStored(slot));
+            if (changes.recordsAttemptsOf(entry)) {
+                changes.save(slot);
+                recordedAt = changes.log().requiredNumber();
+            } else if (offersPipelines && message != null && message.position() > attempts.lastPositionAtCrash()) {
+                offerPipeline(slot, message.name());
+            }
+        }
+
+        /**
+         * Offers the messages that later exchanges would hand out next. This changes nothing in the roster, so backups
+         * skip it. A pipeline ends before a repeated key, so that the store alone can check its keys.
+         */
+        private void offerPipeline(int slot, String name) {
+            Set<String> keys = new HashSet<>();
+            List<Envelope> messages = workers.mailboxes.of(name).stream()
+                    .limit(MAX_PIPELINE)
+                    .takeWhile(each -> each.status() == Envelope.Status.WAITING
+                            && each.dueAt() <= Math.min(now, workers.nextTurnAt[slot])
+                            && !mustWait(each, request)
+                            && !mail.hasKey(each.message(), now)
+                            && (each.message().key() == null
+                                    || keys.add(each.message().key())))
+                    .toList();
+            if (messages.size() > 1) {
+                pipelines.put(name, messages.subList(1, messages.size()));
+            }
+        }
+    }
+
+    /**
+     * Chooses what a due worker does next: its scheduled turn or its first message, whichever has been due for longer,
+     * so that neither starves. Returns null for the scheduled turn.
+     */
+    private @Nullable Envelope nextMessage(int slot, Request request, long now) {
+        Envelope message = workers.firstMessage(slot);
+        if (message == null) {
+            return null;
+        }
+        if (request.onlyCalled()) {
+            return message.dueAt() <= now ? message : null;
+        }
+        long turnAt = workers.scheduledAt(slot, message);
+        return turnAt < message.dueAt() || (turnAt <= now && mustWait(message, request)) ? null : message;
+    }
+
+    /** Whether a message waits for the store. Only its own arrival counts, so later sends do not delay it. */
+    private boolean mustWait(Envelope message, Request request) {
+        UnsavedMail.Change arrival = changes.unsavedArrival(message);
+        return arrival != null && (request.awaitsStore() || (request.awaitsCalls() && arrival.isAwaited()));
+    }
+
+    /** Whether the due turn of a worker has recently had to wait for the save of a command. */
+    boolean wasBlockedByCommand(String name, long now, long withinMillis) {
+        return blockedByCommands.contains(name) && Math.abs(now - lastHandOutAt) < withinMillis;
+    }
+
+    // Replicas and merges
+
     UUID homeMember() {
         return homeMember;
     }
@@ -114,10 +366,24 @@ final class ExchangeHandler {
         return latestTokens.values().stream().mapToLong(Long::longValue).toArray();
     }
 
+    Set<String> blockedByCommands() {
+        return blockedByCommands;
+    }
+
+    long lastHandOutAt() {
+        return lastHandOutAt;
+    }
+
     void restore(WorkerRosterSnapshot snapshot) {
         homeMember = snapshot.homeMember();
+        blockedByCommands = snapshot.blockedByCalls();
+        lastHandOutAt = snapshot.lastHandOutAt();
         for (int i = 0; i < snapshot.processes().length; i++) {
             latestTokens.put(snapshot.processes()[i], snapshot.latestTokens()[i]);
         }
+    }
+
+    void merge(ExchangeHandler side) {
+        side.latestTokens.forEach((process, token) -> latestTokens.merge(process, token, Math::max));
     }
 }

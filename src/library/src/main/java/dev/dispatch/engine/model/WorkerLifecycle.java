@@ -155,7 +155,7 @@ final class WorkerLifecycle {
     }
 
     /**
-     * Gives an attempt to the sender of an exchange. The mark stays, unless {@link DueTurns} saves the attempt.
+     * Gives an attempt to the sender of an exchange. The mark stays, unless {@link ExchangeHandler} saves the attempt.
      *
      * @param message null for the scheduled turn
      */

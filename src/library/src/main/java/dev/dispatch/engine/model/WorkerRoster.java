@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A turn passes through {@link #exchange} twice:
  *
  * <ol>
- *   <li>{@link DueTurns#handOut} picks the worker, and {@link WorkerLifecycle#begin} gives its attempt a fencing token.
+ *   <li>{@link ExchangeHandler} picks the worker, and {@link WorkerLifecycle#begin} gives its attempt a fencing token.
  *       The {@code TurnLoop} of the instance then runs that attempt.
  *   <li>{@link RunningAttempts#reconcile} drops a result with another token. It passes a valid result to
  *       {@link WorkerLifecycle}, or to {@link RosterMail} for a message. They store the deadline that the result
@@ -63,7 +63,6 @@ public final class WorkerRoster extends Roster {
     private final WorkerLifecycle lifecycle;
     private final RosterMail mail;
     private final RunningAttempts attempts;
-    private final DueTurns dueTurns;
     private final OutboxHandler outbox;
     private final ExchangeHandler exchanges;
     private final CommandHandler calls;
@@ -88,11 +87,11 @@ public final class WorkerRoster extends Roster {
         lifecycle = new WorkerLifecycle(this, workers, changes, versions, traces);
         mail = new RosterMail(this, workers, lifecycle, changes, statistics, turnLoop);
         attempts = new RunningAttempts(workers, lifecycle, mail, statistics, turnLoop);
-        dueTurns = new DueTurns(workers, lifecycle, changes, attempts, mail, statistics);
         outbox = new OutboxHandler(workers, lifecycle, changes, turnLoop);
         clock = new RosterClock(processedCommands(), workers, lifecycle, mail);
-        exchanges = new ExchangeHandler(this, clock, attempts, dueTurns, outbox, mail, versions, turnLoop);
-        calls = new CommandHandler(this, workers, lifecycle, changes, dueTurns, mail, statistics, turnLoop);
+        exchanges = new ExchangeHandler(
+                this, workers, lifecycle, changes, attempts, mail, outbox, clock, statistics, versions, turnLoop);
+        calls = new CommandHandler(this, workers, lifecycle, changes, exchanges, mail, statistics, turnLoop);
     }
 
     /**
@@ -315,8 +314,8 @@ public final class WorkerRoster extends Roster {
                 attempts.stopping(),
                 attempts.isMerged(),
                 attempts.lastPositionAtCrash(),
-                dueTurns.blockedByCalls(),
-                dueTurns.lastHandOutAt(),
+                exchanges.blockedByCommands(),
+                exchanges.lastHandOutAt(),
                 exchanges.homeMember(),
                 exchanges.processes(),
                 exchanges.latestTokens(),
@@ -337,7 +336,6 @@ public final class WorkerRoster extends Roster {
         roster.changes.recordsUntil = extras.recordsUntil();
         roster.traces.restore(extras);
         roster.attempts.restore(extras);
-        roster.dueTurns.restore(extras);
         roster.exchanges.restore(extras);
         roster.statistics.restore(extras);
         return roster;
