@@ -81,7 +81,10 @@ final class ChangeTracker {
         workers.deferred.clear();
     }
 
-    /** Whether the store must have an attempt of this worker before it begins; see {@link CrashSuspicion}. */
+    /**
+     * Whether the store must have an attempt of this worker before it begins. A load can then count a crash that has
+     * taken all replicas.
+     */
     boolean recordsAttemptsOf(WorkerEntry entry) {
         return log != null && (recordsUntil != 0 || entry.crashes() > 0);
     }

@@ -18,8 +18,14 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the calls of an application on a roster. It deduplicates repeated commands, and decides whether a call or a
- * turn comes first.
+ * Executes the commands by which an application changes its workers: enlist, update, run, pause, resume and terminate.
+ * It decides whether a command applies to a worker, and {@link WorkerLifecycle} then makes the change.
+ *
+ * <p>A caller that gets no answer sends its command again, with the same id. So the roster remembers its answer to each
+ * id for some time, and a duplicate gets that answer and changes nothing.
+ *
+ * <p>An update competes with the turns of its worker, because both replace the state. This class lets them give way to
+ * each other, so that neither starves.
  */
 public final class CommandHandler {
     /**
@@ -35,7 +41,7 @@ public final class CommandHandler {
         MADE
     }
 
-    /** A call that controls when a worker takes turns. */
+    /** A command that controls when a worker takes turns. */
     public enum Control {
         /** Makes the next attempt due now, or adds a turn if the worker is running. Skips paused workers. */
         RUN,
@@ -50,6 +56,7 @@ public final class CommandHandler {
     private final EntryColumns workers;
     private final WorkerLifecycle lifecycle;
     private final ChangeTracker changes;
+    private final RunningAttempts attempts;
     private final ExchangeHandler exchanges;
     private final RosterMail mail;
     private final RosterStatistics statistics;
@@ -60,6 +67,7 @@ public final class CommandHandler {
             EntryColumns workers,
             WorkerLifecycle lifecycle,
             ChangeTracker changes,
+            RunningAttempts attempts,
             ExchangeHandler exchanges,
             RosterMail mail,
             RosterStatistics statistics,
@@ -68,13 +76,17 @@ public final class CommandHandler {
         this.workers = workers;
         this.lifecycle = lifecycle;
         this.changes = changes;
+        this.attempts = attempts;
         this.exchanges = exchanges;
         this.mail = mail;
         this.statistics = statistics;
         this.turnLoop = turnLoop;
     }
 
-    /** Runs a command whose caller waits for the store. A turn that would see a state from this command waits too. */
+    /**
+     * Runs a command whose caller waits until the store has the change. A turn that would start from the new state
+     * waits for that save too, so it never acts on a change that a crash could still undo.
+     */
     public int runAwaited(IntSupplier command) {
         try {
             return changes.runAwaited(command);
@@ -121,13 +133,16 @@ public final class CommandHandler {
         int slot = workers.find(name);
         WorkerEntry entry = workers.entry(slot);
         deferWakeUp(now);
-        statistics.recordWaitIfOverdue(slot, now);
+        recordWaitIfOverdue(slot, now);
         lifecycle.update(slot, entry, state, isEqual, next, now);
         mail.keepWorker(name);
         return remember(command, UpdateResult.MADE);
     }
 
-    /** Has the effects of an {@link #update} that meets a conflict, even if this copy sees none. */
+    /**
+     * Replays at a backup an {@link #update} that the owner has refused. The backup refuses it too, even if it has
+     * missed a change and sees no conflict.
+     */
     public UpdateResult refuseUpdate(UUID command, String name, long enlistedAt, long revision, long now) {
         UpdateResult answer = checkUpdate(command, name, enlistedAt, revision, now);
         return answer != null ? answer : remember(command, UpdateResult.OUTDATED);
@@ -165,8 +180,8 @@ public final class CommandHandler {
     }
 
     /**
-     * Sets new deadlines, and returns their number. Skips workers that are running, or have another revision.
-     * Idempotent.
+     * Sets the deadlines that a changed schedule gives after a deploy, and returns their number. Skips workers that are
+     * running, or have changed since they were read. Idempotent.
      */
     public int reschedule(List<NewDeadline> deadlines) {
         int rescheduled = 0;
@@ -193,13 +208,13 @@ public final class CommandHandler {
             if (action == Control.RUN && !Event.RUN_NOW.isAllowedFor(entry)) {
                 continue;
             }
-            statistics.recordWaitIfOverdue(slot, now);
+            recordWaitIfOverdue(slot, now);
             switch (action) {
                 case RUN -> lifecycle.runNow(slot, entry, now);
                 case RESUME -> {
                     lifecycle.resume(slot, entry, now);
                     if (workers.firstMessage(slot) != null) {
-                        turnLoop.askForExchange(); // whose answer tells the home if a caller waits
+                        turnLoop.askForExchange(); // its answer tells the turn loop whether a caller waits
                     }
                 }
                 case PAUSE -> {
@@ -212,16 +227,45 @@ public final class CommandHandler {
         return roster.processedCommands().record(command, changed);
     }
 
+    /**
+     * Terminates one worker of a command that the roster has deduplicated. Its waiting messages become dead letters. If
+     * it is running, its name stays blocked until that attempt is over.
+     */
+    void terminate(int slot, long now) {
+        WorkerEntry entry = workers.entry(slot);
+        String name = workers.name[slot];
+        recordWaitIfOverdue(slot, now);
+        if (entry.attempt() != null) {
+            attempts.addOrphan(name, entry.attempt());
+        }
+        lifecycle.terminate(slot, entry, now);
+        mail.giveUpAll(name, RosterMail.TERMINATED, now);
+    }
+
     /** Delays the next attempt, so that the caller of a refused update can retry before it. */
     private void holdForUpdate(int slot, WorkerEntry entry, long now) {
         lifecycle.hold(slot, entry, entry.holds().forUpdate(now + YIELD_MILLIS));
         turnLoop.endPipeline(entry);
     }
 
-    /** Spares the home a useless exchange. If the caller waits for the store, the turn cannot begin before the save. */
+    /**
+     * Does not wake the turn loop yet if the caller waits for the store, because the turn cannot start until this
+     * change is saved. The save wakes the loop.
+     */
     private void deferWakeUp(long now) {
         if (changes.isCallerWaiting()) {
             turnLoop.deferUntil(now + TurnLoopNotifier.SAVE_RECHECK_MILLIS);
+        }
+    }
+
+    /**
+     * Must precede the change of a worker. The change resets the time for which its turn has waited, and the charts
+     * would then lack that wait in past minutes.
+     */
+    private void recordWaitIfOverdue(int slot, long now) {
+        // A wait counts from the version. In a minority, versions do not follow the time, so nothing is reset
+        if (!lifecycle.isInMinority() && workers.isOverdue(slot, now)) {
+            statistics.recordWait(slot, now);
         }
     }
 

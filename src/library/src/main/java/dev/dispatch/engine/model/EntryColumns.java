@@ -10,10 +10,11 @@ import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerColumns;
 import dev.dispatch.grid.roster.WorkerQuery;
 import java.util.BitSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
-import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,14 +36,19 @@ final class EntryColumns extends WorkerColumns {
     /** {@link #refresh} must follow each change of the first message of a worker. */
     final Mailboxes mailboxes = new Mailboxes();
 
+    /**
+     * By name, the trace context of the caller that has enlisted a worker. It is kept until the worker has completed a
+     * turn, so that every attempt of the first turn continues the trace. Best effort: a merge and a cold start lose it.
+     */
+    final Map<String, String> traces = new TreeMap<>();
+
     private final PackedEntries entries = new PackedEntries();
     private final BitSet running = new BitSet();
-    private final LongConsumer onDeadline;
+    private final TurnLoopNotifier turnLoop;
 
-    /** {@code onDeadline} gets the new deadline of each worker that is added or changed. */
-    EntryColumns(LongConsumer onDeadline) {
+    EntryColumns(TurnLoopNotifier turnLoop) {
         super(WorkerEntry.SORT_KEYS);
-        this.onDeadline = onDeadline;
+        this.turnLoop = turnLoop;
     }
 
     WorkerEntry entry(int slot) {
@@ -58,16 +64,22 @@ final class EntryColumns extends WorkerColumns {
         return entries.getIfUnpacked(slot);
     }
 
-    /** Stores an entry and updates the indexes. {@link #nextTurnAt} must be set before. */
+    /**
+     * Stores the entry of a new or changed worker, and {@linkplain #refresh announces} its deadline.
+     * {@link #nextTurnAt} must be set before.
+     */
     void set(int slot, WorkerEntry entry) {
         write(slot, entry);
         refresh(slot);
     }
 
-    /** Updates the index of deadlines. */
+    /**
+     * Updates the index of deadlines, and tells the turn loop when this worker is due. Each new or changed worker
+     * passes through here, so this is how an enlist wakes the loop.
+     */
     void refresh(int slot) {
         deadlines.update(slot);
-        onDeadline.accept(dueAt(slot));
+        turnLoop.announceDeadline(dueAt(slot));
     }
 
     private void write(int slot, WorkerEntry entry) {
@@ -212,6 +224,9 @@ final class EntryColumns extends WorkerColumns {
         }
         deadlines.rebuild(size());
         deferred.or(BitSet.valueOf(snapshot.deferred()));
+        for (int i = 0; i < snapshot.traces().length; i++) {
+            traces.put(snapshot.tracedNames()[i], snapshot.traces()[i]);
+        }
     }
 
     @Override

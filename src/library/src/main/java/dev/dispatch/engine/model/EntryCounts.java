@@ -33,7 +33,7 @@ final class EntryCounts {
             return;
         }
         paused += entry.paused() ? sign : 0;
-        pausedByCrashes += CrashSuspicion.hasPaused(entry) ? sign : 0;
+        pausedByCrashes += entry.isPausedByCrashes() ? sign : 0;
         if (entry.failure() != null) {
             withFailure += sign;
             contentBytes += (long) sign * entry.failure().message().length();

@@ -57,7 +57,6 @@ final class ExchangeHandler {
     private final OutboxHandler outbox;
     private final RosterClock clock;
     private final RosterStatistics statistics;
-    private final VersionClock versions;
     private final TurnLoopNotifier turnLoop;
 
     /**
@@ -87,7 +86,6 @@ final class ExchangeHandler {
             OutboxHandler outbox,
             RosterClock clock,
             RosterStatistics statistics,
-            VersionClock versions,
             TurnLoopNotifier turnLoop) {
         this.roster = roster;
         this.workers = workers;
@@ -98,7 +96,6 @@ final class ExchangeHandler {
         this.outbox = outbox;
         this.clock = clock;
         this.statistics = statistics;
-        this.versions = versions;
         this.turnLoop = turnLoop;
     }
 
@@ -129,7 +126,7 @@ final class ExchangeHandler {
             homeMember = member;
             outbox.startTimeouts(exchange.now());
         }
-        versions.setInMinority(request.isInMinority());
+        lifecycle.setInMinority(request.isInMinority());
 
         // The changes below need not wake the turn loop, because the answer tells it the next deadline
         turnLoop.beginExchange(watcher);

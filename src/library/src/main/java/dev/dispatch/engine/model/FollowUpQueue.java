@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The follow-ups that the turns of a roster without a store have made, until their targets have confirmed them. */
 public final class FollowUpQueue {
 
-    /** The home hears of old follow-ups at this interval, because an answer can get lost. */
+    /** The turn loop hears of old follow-ups at this interval, because an answer can get lost. */
     private static final long REMINDER_MILLIS = 1_000;
 
     private record Target(String kind, String name) {
@@ -84,7 +84,7 @@ public final class FollowUpQueue {
         return byId.values().stream();
     }
 
-    /** Whether the answer to an exchange at this time should tell the home of follow-ups. */
+    /** Whether the answer to an exchange at this time should tell the turn loop of follow-ups. */
     boolean report(long now) {
         boolean isDue =
                 !byId.isEmpty() && (now >= reportAt || now + REMINDER_MILLIS < reportAt); // the clock may step back

@@ -27,34 +27,19 @@ final class RosterStatistics {
     private static final int MAX_ENDED_BYTES = 24_000;
 
     private final EntryColumns workers;
-    private final VersionClock versions;
-    private final CallerTraces traces;
 
     /** Only the store has the workers that ended earlier. */
     private final BoundedLog<WorkerSnapshot> recentlyEnded = new BoundedLog<>(MAX_ENDED_BYTES, RosterBytes::ofEnded);
 
     private Activity activity = new Activity();
 
-    RosterStatistics(EntryColumns workers, VersionClock versions, CallerTraces traces) {
+    RosterStatistics(EntryColumns workers) {
         this.workers = workers;
-        this.versions = versions;
-        this.traces = traces;
     }
 
     /** Records how long a due turn has waited for its attempt. */
     void recordWait(int slot, long now) {
         activity.recordWait(workers.dueSince(slot), now, false);
-    }
-
-    /**
-     * Must precede a call's change of a worker. The change resets the wait, which would then be missing from past
-     * minutes.
-     */
-    void recordWaitIfOverdue(int slot, long now) {
-        // A wait counts from the version. In a minority, versions do not follow the time, so nothing is reset
-        if (!versions.isInMinority() && workers.isOverdue(slot, now)) {
-            recordWait(slot, now);
-        }
     }
 
     void recordResult(TurnResult result, long now) {
@@ -113,7 +98,7 @@ final class RosterStatistics {
                 + (long) RosterBytes.WORKER_BYTES * workers.size()
                 + workers.nameLengths()
                 + counts.contentBytes()
-                + (long) RosterBytes.DETAIL_BYTES * (traces.size() + counts.withFailure())
+                + (long) RosterBytes.DETAIL_BYTES * (workers.traces.size() + counts.withFailure())
                 + (long) History.LINE_BYTES * workers.earlierLines();
         return new RosterCount(
                 workers.size(),

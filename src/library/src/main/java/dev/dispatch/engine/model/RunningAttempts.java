@@ -17,12 +17,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 
 /**
- * Follows the attempts that a roster has handed out, and ends each of them: by its result, or because its process no
- * longer runs it. After a failover, this is where the turns of the lost instance become due again.
+ * Decides how each attempt that a roster has handed out ends. Every exchange brings results, the tokens that its sender
+ * still runs, and the list of living processes. From these, an attempt ends in one of three ways:
+ *
+ * <ul>
+ *   <li>Its result arrives. It counts only if it has the token of the worker's present attempt.
+ *   <li>Its process has left the cluster without announcing a stop. That is a {@linkplain WorkerLifecycle#crash crash},
+ *       and this is where the turns of a lost instance become due again in a failover.
+ *   <li>Its process has stopped gracefully, or lives but does not know the attempt. Then the attempt is
+ *       {@linkplain WorkerLifecycle#abandon abandoned}.
+ * </ul>
  */
 final class RunningAttempts {
     private final EntryColumns workers;
@@ -30,7 +39,12 @@ final class RunningAttempts {
     private final RosterMail mail;
     private final RosterStatistics statistics;
     private final TurnLoopNotifier turnLoop;
-    private final CrashSuspicion suspicion = new CrashSuspicion();
+
+    /**
+     * The processes that have announced a graceful stop by {@link Exchange#isStopping}. Their loss is not a crash, even
+     * if they are killed during that stop.
+     */
+    private final Set<UUID> stopping = new TreeSet<>();
 
     /**
      * The attempts that still run although their workers or messages are gone, by name. The next attempt of that name
@@ -38,10 +52,13 @@ final class RunningAttempts {
      */
     private final Map<String, Attempt> orphans = new TreeMap<>();
 
-    /** True from a merge until the next exchange of the home; see {@link #abandonRevived}. */
+    /** True from a merge until the next exchange of the owner; see {@link #abandonRevived}. */
     private boolean isMerged;
 
-    /** See {@link #lastPositionAtCrash}. */
+    /**
+     * The messages up to this position were waiting during a crash, and get no pipeline. The roster blames the first
+     * message of a pipeline, so a later one could otherwise crash an instance for each message before it.
+     */
     private long lastPositionAtCrash;
 
     RunningAttempts(
@@ -64,9 +81,9 @@ final class RunningAttempts {
     long[] reconcile(Exchange exchange) {
         Request request = exchange.request();
         if (exchange.isStopping()) {
-            suspicion.expectStop(exchange.process());
+            stopping.add(exchange.process());
         }
-        // A result from a former home is never deferred, because the present home may be stopping, and may already
+        // A result from a former owner is never deferred, because the present owner may be stopping, and may already
         // have queued its deferred changes
         boolean mustSave = request == null || request.awaitsStore();
         long now = exchange.now();
@@ -77,7 +94,7 @@ final class RunningAttempts {
         }
         long[] revoked = endLost(exchange);
         if (request != null) {
-            suspicion.retain(request.processes());
+            stopping.retainAll(request.processes()); // only now, because the attempts of the others have just ended
         }
         return revoked;
     }
@@ -119,14 +136,7 @@ final class RunningAttempts {
     }
 
     private void endTurn(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
-        switch (result.outcome()) {
-            case COMPLETED -> lifecycle.complete(slot, entry, result, now, mustSave);
-            case FINISHED -> lifecycle.finish(slot, entry, result, now);
-            case GAVE_UP -> lifecycle.giveUp(slot, entry, result, now);
-            case SKIPPED -> lifecycle.skip(slot, entry, result, now);
-            case POSTPONED -> lifecycle.postpone(slot, entry, result.next());
-            default -> lifecycle.fail(slot, entry, result, now, mustSave);
-        }
+        lifecycle.endTurn(slot, entry, result, now, mustSave);
         if (result.outcome() == TurnResult.Outcome.GAVE_UP || result.outcome() == TurnResult.Outcome.SKIPPED) {
             turnLoop.reportGaveUp(new RosterEvents.GaveUp(
                     result.name(),
@@ -167,20 +177,20 @@ final class RunningAttempts {
         } else if (entry.isSuspect()) {
             int crashes = entry.crashes() + 1;
             turnLoop.reportGaveUp(
-                    new RosterEvents.GaveUp(workers.name[slot], crashes, CrashSuspicion.reasonOfPause(crashes), true));
+                    new RosterEvents.GaveUp(workers.name[slot], crashes, WorkerEntry.Failure.crashed(crashes), true));
         }
     }
 
     /**
      * A merge can revive an attempt whose process has already reported its end, and will not report it again. So the
-     * home abandons the attempts of all other living processes. {@link #endLost} handles the processes that are gone.
+     * owner abandons the attempts of all other living processes. {@link #endLost} handles the processes that are gone.
      */
-    private void abandonRevived(UUID homeProcess, Set<UUID> living) {
-        orphans.values().removeIf(attempt -> !attempt.process().equals(homeProcess));
+    private void abandonRevived(UUID owner, Set<UUID> living) {
+        orphans.values().removeIf(attempt -> !attempt.process().equals(owner));
         for (int slot : workers.running()) {
             WorkerEntry entry = workers.entry(slot);
             UUID process = entry.runningAttempt().process();
-            if (!process.equals(homeProcess) && living.contains(process)) {
+            if (!process.equals(owner) && living.contains(process)) {
                 lifecycle.abandon(slot, entry);
             }
         }
@@ -198,7 +208,7 @@ final class RunningAttempts {
             Attempt attempt = entry.runningAttempt();
             if (!isLost(attempt, exchange, running)) {
                 running.remove(attempt.token());
-            } else if (!attempt.process().equals(exchange.process()) && suspicion.hasCrashed(attempt.process())) {
+            } else if (!attempt.process().equals(exchange.process()) && !stopping.contains(attempt.process())) {
                 crash(slot, entry, exchange.now());
             } else {
                 lifecycle.abandon(slot, entry); // an answer was lost, or the process has stopped gracefully
@@ -213,7 +223,7 @@ final class RunningAttempts {
         if (attempt.process().equals(exchange.process())) {
             return !running.contains(attempt.token());
         }
-        // Only the home says which processes are gone, because a former home may not know the newest members
+        // Only the owner says which processes are gone, because a former owner may not know the newest members
         return exchange.request() != null && !exchange.request().processes().contains(attempt.process());
     }
 
@@ -251,7 +261,7 @@ final class RunningAttempts {
     void merge(RunningAttempts side) {
         isMerged = true;
         lastPositionAtCrash = Math.max(lastPositionAtCrash, side.lastPositionAtCrash);
-        side.stopping().forEach(suspicion::expectStop);
+        stopping.addAll(side.stopping);
         side.orphans.forEach((name, attempt) ->
                 orphans.merge(name, attempt, BinaryOperator.maxBy(Comparator.comparingLong(Attempt::token))));
     }
@@ -260,16 +270,12 @@ final class RunningAttempts {
         return isMerged;
     }
 
-    /**
-     * The messages up to this position were waiting during a crash, and get no pipeline. The roster blames the first
-     * message of a pipeline, so a later one could otherwise crash an instance for each message before it.
-     */
     long lastPositionAtCrash() {
         return lastPositionAtCrash;
     }
 
     List<UUID> stopping() {
-        return suspicion.stopping();
+        return List.copyOf(stopping);
     }
 
     String[] orphanNames() {
@@ -283,7 +289,7 @@ final class RunningAttempts {
     void restore(WorkerRosterSnapshot snapshot) {
         isMerged = snapshot.isMerged();
         lastPositionAtCrash = snapshot.lastPositionAtCrash();
-        snapshot.stopping().forEach(suspicion::expectStop);
+        stopping.addAll(snapshot.stopping());
         for (int i = 0; i < snapshot.orphans().length; i++) {
             orphans.put(snapshot.orphanNames()[i], snapshot.orphans()[i]);
         }

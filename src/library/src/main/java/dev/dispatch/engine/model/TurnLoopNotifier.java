@@ -12,13 +12,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the turn loop of this process what happens to a roster between two exchanges. It is not replicated, so no
- * change of the roster may depend on it.
+ * Wakes the turn loop of this process when something happens to a roster between two exchanges, such as a new deadline
+ * or a message. The loop leaves a {@link Watcher} with each exchange for that purpose. A backup has no watcher, so its
+ * notifier does nothing. The notifier is not replicated, so no change of the roster may depend on it.
  */
 final class TurnLoopNotifier {
     /**
-     * A save or a comparison wakes the home for the turns that wait for it. If none comes, the home asks again after
-     * this time.
+     * A save or a comparison wakes the turn loop for the turns that wait for it. If none comes, the loop asks again
+     * after this time.
      */
     static final long SAVE_RECHECK_MILLIS = 500;
 
@@ -35,7 +36,7 @@ final class TurnLoopNotifier {
     private boolean hasAskedForExchange;
 
     /**
-     * The watcher of the home's running exchange; null between exchanges. The answer to that exchange carries the
+     * The watcher of the owner's running exchange; null between exchanges. The answer to that exchange carries the
      * events.
      */
     private @Nullable Watcher answered;
@@ -123,7 +124,7 @@ final class TurnLoopNotifier {
     }
 
     /**
-     * Keeps the events for the next exchange of a home, because a roster has no watcher right after a load or a move.
+     * Keeps the events for the next exchange of an owner, because a roster has no watcher right after a load or a move.
      */
     void reportGaveUp(RosterEvents.GaveUp worker) {
         gaveUp.add(worker);

@@ -28,9 +28,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of a worker. Each {@link Event} has one method here, and every change goes through one of these
- * methods. {@link #crash} and {@link #resume} let {@link CrashSuspicion} set some fields. Only a load and a merge
- * bypass this class, because they copy whole workers.
+ * The state machine of a worker: what each event does to its state, its deadline and its counters, and whether the
+ * store must get the change. Every change of a worker goes through a method of this class. Only a load and a merge
+ * bypass it, because they copy whole workers.
  *
  * <pre>{@code
  *                       begin               finish
@@ -42,8 +42,44 @@ import org.jspecify.annotations.Nullable;
  *            PAUSED              FAILING
  * }</pre>
  *
- * <p>The diagram shows the common transitions, and {@link Event} lists all of them. A method that takes an entry
- * expects the present entry of that slot.
+ * <p>The diagram shows the common transitions, and {@link Event} lists all of them. A <em>turn</em> is one scheduled
+ * step of a worker. An <em>attempt</em> is one try to run that turn, or to handle a message.
+ *
+ * <h2>Who calls this class</h2>
+ *
+ * <p>This class lives in a {@link WorkerRoster}, and runs on the partition thread of each replica: first at the owner,
+ * and then at the backups, which replay the same commands. So it runs no code of the application, reads no clock, and
+ * waits for nothing. The events have two sources:
+ *
+ * <ul>
+ *   <li><b>Commands</b> come from {@code KindWorkers} on any instance, and {@link CommandHandler} executes them. They
+ *       enlist, update, run, pause, resume and terminate workers.
+ *   <li><b>Exchanges</b> come from the owner's {@code TurnLoop}. In each exchange, {@link RunningAttempts} ends the
+ *       attempts that have a result or are lost, and {@link ExchangeHandler} then begins the due ones.
+ * </ul>
+ *
+ * <p>A one-time worker thus needs one command and two exchanges, for {@link #enlist}, {@link #begin} and
+ * {@link #finish}. The message of a {@code Workers.call} waits in {@link RosterMail} until {@link #begin}, and
+ * {@link #receive} commits its result. An attempt without a result ends by {@link #crash} after a failover, and by
+ * {@link #abandon} after a graceful stop.
+ *
+ * <h2>What follows a change</h2>
+ *
+ * <p>Each {@link #transition} stores the worker's next deadline, which wakes the turn loop if necessary. If the roster
+ * has a store, {@code changes.save} queues the worker in the {@link SaveLog}, and {@code CommitLoop} writes it to the
+ * database afterwards. {@code changes.saveLater} leaves the change to a later save.
+ *
+ * <h2>To add an operation</h2>
+ *
+ * <ol>
+ *   <li>Add an {@link Event} and its method here. {@link #pause} is a short example.
+ *   <li>Call the method from {@link CommandHandler}, which must deduplicate the command.
+ *   <li>Add a {@code WorkerCommand} like {@code ControlWorkers}, and register its type in {@code WorkerProtocol}.
+ *   <li>Send that command from {@code KindWorkers}.
+ * </ol>
+ *
+ * <p>In all methods, {@code slot} is the worker's index in {@link EntryColumns}, and {@code entry} must be the present
+ * entry of that slot. Times are in epoch milliseconds.
  */
 final class WorkerLifecycle {
 
@@ -131,40 +167,57 @@ final class WorkerLifecycle {
         }
     }
 
+    /** A suspect waits for this time, so that the instances that it may have crashed can restart. */
+    private static final long RESTART_MILLIS = 10_000;
+
     private final Roster roster;
     private final EntryColumns workers;
     private final ChangeTracker changes;
-    private final VersionClock versions;
-    private final CallerTraces traces;
 
-    WorkerLifecycle(
-            Roster roster, EntryColumns workers, ChangeTracker changes, VersionClock versions, CallerTraces traces) {
+    /** Whether the owner's last exchange said that it may be on the smaller side of a network split. */
+    private boolean isInMinority;
+
+    WorkerLifecycle(Roster roster, EntryColumns workers, ChangeTracker changes) {
         this.roster = roster;
         this.workers = workers;
         this.changes = changes;
-        this.versions = versions;
-        this.traces = traces;
     }
 
-    /** Creates a waiting worker, which the caller adds to the roster. */
+    // The life of a worker whose turns succeed
+
+    /**
+     * Creates a worker that waits for its first turn. {@link CommandHandler} calls this method for an enlist, and
+     * {@link RosterMail} for a message that brings an initial state. The roster then adds the worker, queues it for the
+     * next save, and tells the turn loop its deadline.
+     */
     WorkerSnapshot enlist(NewWorker worker, long enlistedAt, long now) {
-        traces.add(worker);
+        if (worker.trace() != null) {
+            workers.traces.put(worker.name(), worker.trace());
+        }
         WorkerEntry entry = new WorkerEntry(worker.state(), worker.next(), now);
         return new WorkerSnapshot(
                 worker.name(), entry, enlistedAt, 0, worker.next().at(), 0, null);
     }
 
     /**
-     * Gives an attempt to the sender of an exchange. The mark stays, unless {@link ExchangeHandler} saves the attempt.
+     * Marks a due worker as running in the process that has sent this exchange. The answer to the exchange carries the
+     * worker to the turn loop, which runs the application's code. No other attempt of this worker begins meanwhile.
      *
-     * @param message null for the scheduled turn
+     * <p>The backups know the attempt, but the store normally does not. {@link ExchangeHandler} saves it only for a
+     * recurring job, or while a crash is likely.
+     *
+     * @param token a fencing token: only a result with this token will be accepted
+     * @param message the message to handle; null for the scheduled turn
+     * @param isRepeat whether the roster has the idempotency key of that message
      */
     void begin(
             int slot, WorkerEntry entry, long token, Exchange exchange, @Nullable Envelope message, boolean isRepeat) {
         long dueAt = workers.nextTurnAt[slot];
+        // The key is a hash of what the attempt starts from. A backup that has missed a change computes another key,
+        // and so refuses the result
         long turnKey =
                 Mark.mix(Mark.mix(workers.enlistedAt[slot], workers.turns[slot]), entry.checksumWith(entry.state()));
-        String trace = traces.find(workers.name[slot]);
+        String trace = workers.traces.get(workers.name[slot]);
         if (message != null) {
             turnKey = Mark.mix(turnKey, message.id().getLeastSignificantBits() + (isRepeat ? 1 : 0));
             trace = message.message().trace();
@@ -176,15 +229,40 @@ final class WorkerLifecycle {
         transition(Event.BEGIN, slot, entry, next.build(), dueAt);
     }
 
-    /** Commits a successful turn. For {@code mustSave}, see {@link ChangeTracker#attemptEnded}. */
-    void complete(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
+    /**
+     * Applies the result of a scheduled turn, which a later exchange has brought back. {@link RunningAttempts} has
+     * checked its token. The instance that ran the turn has already chosen the outcome and computed the next deadline,
+     * because only that instance has the worker's code and settings.
+     *
+     * @param mustSave true if the next save must have this result, even if the worker takes turns often
+     */
+    void endTurn(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
+        switch (result.outcome()) {
+            case COMPLETED -> complete(slot, entry, result, now, mustSave);
+            case FINISHED -> finish(slot, entry, result, now);
+            case GAVE_UP -> giveUp(slot, entry, result, now);
+            case SKIPPED -> skip(slot, entry, result, now);
+            case POSTPONED -> postpone(slot, entry, result.next());
+            default -> fail(slot, entry, result, now, mustSave);
+        }
+    }
+
+    /**
+     * Commits a successful turn. The worker then waits for its next deadline, or is due at once if {@code run} was
+     * called during the turn. A worker that takes turns often is not saved after each of them;
+     * {@link ChangeTracker#attemptEnded} decides.
+     */
+    private void complete(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
         long scheduledAt = result.next().at();
         long dueAt = entry.runs().addsTurn() ? Math.min(now, scheduledAt) : scheduledAt;
         commitTurn(slot, entry, result, dueAt, now);
         changes.attemptEnded(slot, entry, mustSave);
     }
 
-    /** Commits the last turn, and removes the worker. */
+    /**
+     * Commits the last turn or message of a worker, and removes the worker, so its name is free again. The next save
+     * writes its end. This is how a one-time worker ends.
+     */
     void finish(int slot, WorkerEntry entry, TurnResult result, long now) {
         Event.FINISH.check(entry, ENDED);
         commitTurn(slot, entry, result, Roster.NEVER, now);
@@ -203,14 +281,51 @@ final class WorkerLifecycle {
         next.setSchedule(result.next());
         transition(Event.COMPLETE, slot, entry, next.build(), dueAt);
         workers.turns[slot]++;
-        traces.remove(result.name());
+        workers.traces.remove(result.name());
+    }
+
+    // Messages
+
+    /**
+     * Ends the attempt of a message, whether or not it has succeeded, and stores the new state. {@link RosterMail}
+     * calls this method after it has updated the mailbox and made the reply, and then asks for a save at once. With a
+     * store, the caller of {@code Workers.call} waits for that save.
+     *
+     * <p>The scheduled turn keeps its time, its id and its backoff, unless the message has moved that turn.
+     */
+    void receive(int slot, WorkerEntry entry, TurnResult result, long now) {
+        EntryBuilder next = afterResult(entry, result, now);
+        next.state = Objects.requireNonNullElse(result.state(), entry.state());
+        long dueAt = workers.nextTurnAt[slot];
+        long dueBefore = entry.runningAttempt().dueAt();
+        if (result.outcome() == TurnResult.Outcome.COMPLETED && !result.next().equals(entry.deadline(dueBefore))) {
+            // The message has moved the scheduled turn, which counts like an update
+            dueAt = entry.runs().dueAt(dueAt, result.next().at(), now);
+            next.edit = result.next().schedule() == entry.schedule() ? entry.edit() : entry.checksumWith(next.state);
+            next.failure = Failure.resolved(entry.failure());
+            next.runs = entry.runs().afterUpdate(result.next().at() <= now);
+            next.setSchedule(result.next());
+        }
+        transition(Event.RECEIVE, slot, entry, next.build(), dueAt);
+        changes.save(slot);
     }
 
     /**
-     * Schedules the retry of a failed attempt. The retry is due at the time that {@code turn.RetryBackoff} has put in
-     * the result, or now if {@code run} was called during the attempt.
+     * Marks the worker of a pipelined kind as running again, right after {@link #receive}. Its attempt has gone on with
+     * the next message, without waiting for an exchange. That has already happened, so it counts even if the worker is
+     * paused or held by now.
      */
-    void fail(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
+    void continueWith(int slot, WorkerEntry entry, Envelope next, Attempt last, TurnResult result) {
+        transition(Event.CONTINUE, slot, entry, entry.continuedWith(next, last, result), workers.nextTurnAt[slot]);
+    }
+
+    // Turns that do not succeed
+
+    /**
+     * Keeps the old state after a failed attempt, and schedules the retry. The retry is due at the time that
+     * {@code RetryBackoff} has put in the result, or now if {@code run} was called during the attempt.
+     */
+    private void fail(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
         EntryBuilder next = afterResult(entry, result, now);
         next.failure = Failure.ofRunningAttempt(entry, result.failure(), result.cause(), now);
         next.runs = entry.runs().afterAttempt();
@@ -226,7 +341,7 @@ final class WorkerLifecycle {
     /**
      * Pauses a worker whose turn has used up its attempts. The turn stays due, so it runs again after {@link #resume}.
      */
-    void giveUp(int slot, WorkerEntry entry, TurnResult result, long now) {
+    private void giveUp(int slot, WorkerEntry entry, TurnResult result, long now) {
         EntryBuilder next = afterResult(entry, result, now);
         Failure failure = lastFailure(entry, result, now);
         next.failure = failure;
@@ -236,8 +351,11 @@ final class WorkerLifecycle {
         changes.save(slot);
     }
 
-    /** Drops a turn that has used up its attempts. The next turn has another id. */
-    void skip(int slot, WorkerEntry entry, TurnResult result, long now) {
+    /**
+     * Drops the run of a recurring job that has used up its attempts. The job is not paused, but waits for its next
+     * run, which has another id.
+     */
+    private void skip(int slot, WorkerEntry entry, TurnResult result, long now) {
         EntryBuilder next = afterResult(entry, result, now);
         Failure failure = lastFailure(entry, result, now);
         next.failure = Failure.resolved(failure);
@@ -260,88 +378,11 @@ final class WorkerLifecycle {
     }
 
     /**
-     * Ends the attempt of a message, whether or not it has succeeded. The scheduled turn keeps its time, its id and its
-     * backoff, unless the message has moved it. {@link RosterMail} changes the mailbox.
+     * Forgets an attempt that its instance could not run, for example because it lacks the job during a deploy. The
+     * turn is held for a while, and keeps its deadline and its id. If {@code next} comes from another schedule, it
+     * replaces the deadline instead.
      */
-    void receive(int slot, WorkerEntry entry, TurnResult result, long now) {
-        EntryBuilder next = afterResult(entry, result, now);
-        next.state = Objects.requireNonNullElse(result.state(), entry.state());
-        long dueAt = workers.nextTurnAt[slot];
-        long dueBefore = entry.runningAttempt().dueAt();
-        if (result.outcome() == TurnResult.Outcome.COMPLETED && !result.next().equals(entry.deadline(dueBefore))) {
-            dueAt = entry.runs().dueAt(dueAt, result.next().at(), now);
-            next.edit = result.next().schedule() == entry.schedule() ? entry.edit() : entry.checksumWith(next.state);
-            next.failure = Failure.resolved(entry.failure());
-            next.runs = entry.runs().afterUpdate(result.next().at() <= now);
-            next.setSchedule(result.next());
-        }
-        transition(Event.RECEIVE, slot, entry, next.build(), dueAt);
-        changes.save(slot);
-    }
-
-    /**
-     * Notes that an attempt has gone on with the next message, after the {@link #receive} of its last result. The
-     * attempt has done so before any pause or hold that the worker has now.
-     */
-    void continueWith(int slot, WorkerEntry entry, Envelope next, Attempt last, TurnResult result) {
-        transition(Event.CONTINUE, slot, entry, entry.continuedWith(next, last, result), workers.nextTurnAt[slot]);
-    }
-
-    private EntryBuilder afterResult(WorkerEntry entry, TurnResult result, long now) {
-        EntryBuilder next = nextVersion(entry, now);
-        next.attempt = null;
-        next.tookMillis = result.tookMillis();
-        next.crashes = 0;
-        next.history = result.historyLine(entry.runningAttempt()).after(entry.history(), workers.historyDetail());
-        return next;
-    }
-
-    /**
-     * Ends an attempt whose process has crashed or run out of memory. {@link CrashSuspicion} may hold or pause the
-     * worker.
-     */
-    void crash(int slot, WorkerEntry entry, long now) {
-        EntryBuilder next = afterLoss(entry, now);
-        CrashSuspicion.countCrash(entry, next, now);
-        transition(Event.CRASH, slot, entry, next.build(), workers.nextTurnAt[slot]);
-        changes.save(slot);
-    }
-
-    /**
-     * Ends an attempt whose process was killed during its stop. Unlike {@link #abandon}, it raises the version of the
-     * entry, so that a job can tell a lost run from a missed one.
-     */
-    void lose(int slot, WorkerEntry entry, long now) {
-        transition(Event.LOSE, slot, entry, afterLoss(entry, now).build(), workers.nextTurnAt[slot]);
-        changes.save(slot);
-    }
-
-    private EntryBuilder afterLoss(WorkerEntry entry, long now) {
-        Attempt attempt = entry.runningAttempt();
-        EntryBuilder next = nextVersion(entry, now);
-        next.attempt = null;
-        next.history = History.of(attempt.since(), 0, History.Outcome.LOST, attempt.host(), null, null)
-                .after(entry.history(), workers.historyDetail());
-        return next;
-    }
-
-    /** Forgets an attempt that will have no result, such as after a graceful stop. The turn is due again. */
-    void abandon(int slot, WorkerEntry entry) {
-        EntryBuilder next = new EntryBuilder(entry);
-        next.attempt = null;
-        transition(Event.ABANDON, slot, entry, next.build(), workers.nextTurnAt[slot]);
-        if (changes.recordsAttemptsOf(entry)) {
-            changes.save(slot);
-        } else {
-            changes.saveLater(slot);
-        }
-    }
-
-    /**
-     * Forgets an attempt that its instance has not run, and holds the turn, which keeps its deadline and its id. If
-     * {@code next} comes from another schedule, it replaces the deadline instead.
-     */
-    void postpone(int slot, WorkerEntry entry, Deadline next) {
+    private void postpone(int slot, WorkerEntry entry, Deadline next) {
         abandon(slot, entry);
         if (next.schedule() == entry.schedule()) {
             hold(slot, workers.entry(slot), entry.holds().forRestart(next.at()));
@@ -350,7 +391,83 @@ final class WorkerLifecycle {
         }
     }
 
-    /** Replaces the state, and resets the backoff. Unless the new state is equal, the turn gets another id. */
+    // Attempts that will never have a result
+
+    /**
+     * Ends an attempt whose process has crashed or run out of memory. In a failover, a backup becomes the owner, and
+     * still has the worker as running. The new owner's first exchange lists the living processes, and
+     * {@link RunningAttempts} calls this method for the attempts of all others. The worker keeps the state and the
+     * deadline from before the attempt, so the turn runs again.
+     *
+     * <p>Dispatch cannot tell which turn has caused a crash. So it counts the crash for every worker that was running
+     * in that process, until the next result of the worker resets the count:
+     *
+     * <ol>
+     *   <li>After the first crash, the turn runs again at once.
+     *   <li>After the second crash in a row, the worker is a <em>suspect</em>. It waits 10 s, so the lost instances
+     *       have time to restart. Each instance then runs one suspect at a time.
+     *   <li>After the third crash in a row, the worker is paused. If it was handling a message, that message becomes a
+     *       dead letter instead.
+     * </ol>
+     *
+     * <p>A crash can take all replicas of a roster. So while a crash is likely, the store gets each attempt before it
+     * begins, and the next load counts the crash; see {@link ChangeTracker#recordsAttemptsOf}.
+     */
+    void crash(int slot, WorkerEntry entry, long now) {
+        EntryBuilder next = afterLoss(entry, now);
+        next.crashes = entry.crashes() + 1;
+        if (entry.isSuspect() && entry.isReceiving()) {
+            clearSuspicion(next); // the message is to blame
+        } else if (entry.isSuspect()) {
+            next.paused = true;
+            next.failure = Failure.ofRunningAttempt(entry, Failure.crashed(next.crashes), 0, now);
+        } else if (next.crashes == WorkerEntry.CRASHES_OF_A_SUSPECT) {
+            next.holds = entry.holds().forRestart(now + RESTART_MILLIS);
+        }
+        transition(Event.CRASH, slot, entry, next.build(), workers.nextTurnAt[slot]);
+        changes.save(slot);
+    }
+
+    private static void clearSuspicion(EntryBuilder next) {
+        next.crashes = 0;
+        next.holds = next.holds.forRestart(0);
+    }
+
+    /**
+     * Forgets an attempt without counting a failure or a crash. The turn is due again, and the owner's turn loop gets
+     * it with an exchange.
+     *
+     * <p>This is how a graceful stop ends the attempts that have no result in time. A stopping process announces its
+     * stop in its exchanges, so {@link RunningAttempts} does not take its loss for a crash. An attempt is also
+     * abandoned if the answer that handed it out was lost.
+     */
+    void abandon(int slot, WorkerEntry entry) {
+        EntryBuilder next = new EntryBuilder(entry);
+        next.attempt = null;
+        transition(Event.ABANDON, slot, entry, next.build(), workers.nextTurnAt[slot]);
+        if (changes.recordsAttemptsOf(entry)) {
+            changes.save(slot); // the store may have the attempt as running
+        } else {
+            changes.saveLater(slot);
+        }
+    }
+
+    /**
+     * Ends an attempt that a load finds in the store, after its process was killed during a graceful stop. That is no
+     * crash, so the worker is not suspected. Unlike {@link #abandon}, it raises the version of the entry, so that a job
+     * can tell a lost run from a missed one.
+     */
+    void lose(int slot, WorkerEntry entry, long now) {
+        transition(Event.LOSE, slot, entry, afterLoss(entry, now).build(), workers.nextTurnAt[slot]);
+        changes.save(slot);
+    }
+
+    // Commands of the application, which CommandHandler has deduplicated
+
+    /**
+     * Replaces the state between two attempts, and resets the backoff. Unless the new state is equal, the turn gets
+     * another id. If the caller waits for the store, the next turn waits for that save too.
+     */
     void update(int slot, WorkerEntry entry, byte[] state, boolean isEqual, Deadline deadline, long now) {
         EntryBuilder next = nextVersion(entry, now);
         next.state = state;
@@ -364,15 +481,7 @@ final class WorkerLifecycle {
         changes.stateReplaced(slot);
     }
 
-    /** Applies a schedule that a deploy has changed. Keeps the version, so that any other change wins a merge. */
-    void reschedule(int slot, WorkerEntry entry, Deadline deadline) {
-        EntryBuilder next = new EntryBuilder(entry);
-        next.setSchedule(deadline);
-        transition(Event.RESCHEDULE, slot, entry, next.build(), deadline.at());
-        changes.save(slot);
-    }
-
-    /** Makes the next attempt due now. A running worker takes one more turn afterwards. */
+    /** Makes the next attempt due now, for {@code Workers.run}. A running worker takes one more turn afterwards. */
     void runNow(int slot, WorkerEntry entry, long now) {
         EntryBuilder next = nextVersion(entry, now);
         long dueAt = workers.nextTurnAt[slot];
@@ -387,6 +496,7 @@ final class WorkerLifecycle {
         changes.save(slot);
     }
 
+    /** Lets no further attempt begin. A running attempt goes on, and its result counts. */
     void pause(int slot, WorkerEntry entry, long now) {
         EntryBuilder next = nextVersion(entry, now);
         next.paused = true;
@@ -403,38 +513,96 @@ final class WorkerLifecycle {
         if (entry.paused()) {
             next.paused = false;
             next.failure = entry.hasGivenUp() ? Failure.resolved(entry.failure()) : entry.failure();
-            CrashSuspicion.clear(next);
+            clearSuspicion(next);
         }
         transition(Event.RESUME, slot, entry, next.build(), workers.nextTurnAt[slot]);
         changes.save(slot);
     }
 
-    /** Sets the holds that delay the next attempt. The store keeps no holds, so the mark stays. */
+    /**
+     * Removes a worker in any phase, and the next save writes its end. The result of a running attempt will be refused.
+     * A new worker of the same name waits until that attempt is over.
+     */
+    void terminate(int slot, WorkerEntry entry, long now) {
+        Event.TERMINATE.check(entry, ENDED);
+        workers.traces.remove(workers.name[slot]);
+        remove(slot, Tombstone.Cause.TERMINATED, now);
+    }
+
+    // Changes that the engine makes by itself
+
+    /** Applies a schedule that a deploy has changed. Keeps the version, so that any other change wins a merge. */
+    void reschedule(int slot, WorkerEntry entry, Deadline deadline) {
+        EntryBuilder next = new EntryBuilder(entry);
+        next.setSchedule(deadline);
+        transition(Event.RESCHEDULE, slot, entry, next.build(), deadline.at());
+        changes.save(slot);
+    }
+
+    /**
+     * Delays the next attempt without moving its deadline, for example so that the caller of a refused update can retry
+     * first. {@link TurnHolds} lists the reasons. Holds are never saved.
+     */
     void hold(int slot, WorkerEntry entry, TurnHolds holds) {
         EntryBuilder next = new EntryBuilder(entry);
         next.holds = holds;
         transition(Event.HOLD, slot, entry, next.build(), workers.nextTurnAt[slot]);
     }
 
-    void terminate(int slot, WorkerEntry entry, long now) {
-        Event.TERMINATE.check(entry, ENDED);
-        traces.remove(workers.name[slot]);
-        remove(slot, Tombstone.Cause.TERMINATED, now);
-    }
+    // Steps that the events share
 
-    private EntryBuilder nextVersion(WorkerEntry entry, long now) {
-        EntryBuilder next = new EntryBuilder(entry);
-        next.version = versions.after(entry.version(), now);
+    /** Begins the entry that follows an attempt with a result. */
+    private EntryBuilder afterResult(WorkerEntry entry, TurnResult result, long now) {
+        EntryBuilder next = nextVersion(entry, now);
+        next.attempt = null;
+        next.tookMillis = result.tookMillis();
+        next.crashes = 0;
+        next.history = result.historyLine(entry.runningAttempt()).after(entry.history(), workers.historyDetail());
         return next;
     }
 
+    /** Begins the entry that follows an attempt whose process is gone. */
+    private EntryBuilder afterLoss(WorkerEntry entry, long now) {
+        Attempt attempt = entry.runningAttempt();
+        EntryBuilder next = nextVersion(entry, now);
+        next.attempt = null;
+        next.history = History.of(attempt.since(), 0, History.Outcome.LOST, attempt.host(), null, null)
+                .after(entry.history(), workers.historyDetail());
+        return next;
+    }
+
+    /**
+     * Copies an entry, and raises its version. When the sides of a network split merge, the higher version wins.
+     *
+     * <p>A version is normally the time of the change. The smaller side of a split only adds one to the last version.
+     * So its change wins only if the larger side has not changed the worker.
+     */
+    private EntryBuilder nextVersion(WorkerEntry entry, long now) {
+        EntryBuilder next = new EntryBuilder(entry);
+        next.version = isInMinority ? entry.version() + 1 : Math.max(now, entry.version() + 1);
+        return next;
+    }
+
+    /**
+     * Checks that the event is allowed, and stores the new entry with its deadline. {@link EntryColumns#set} then wakes
+     * the turn loop for that deadline, unless the answer to a running exchange will tell it.
+     */
     private void transition(Event event, int slot, WorkerEntry before, WorkerEntry after, long dueAt) {
         event.check(before, Phase.of(after));
         workers.nextTurnAt[slot] = dueAt;
         workers.set(slot, after);
     }
 
+    /** Replaces a worker by a tombstone. The roster queues the end for the next save. */
     private void remove(int slot, Tombstone.Cause cause, long now) {
         roster.end(slot, cause, Math.max(now, workers.enlistedAt[slot]));
+    }
+
+    boolean isInMinority() {
+        return isInMinority;
+    }
+
+    void setInMinority(boolean isInMinority) {
+        this.isInMinority = isInMinority;
     }
 }

@@ -26,36 +26,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The roster of an application's workers. It hands out each turn to one instance, and commits the result. At most one
+ * The workers of one kind in one partition. A roster is one entry of a Hazelcast map. The partition's owner changes it,
+ * and the backups replay each change. It hands out each turn to one instance, and commits the result. At most one
  * attempt runs for a name at a time, even if the worker is terminated and enlisted again.
  *
- * <p>A turn passes through {@link #exchange} twice:
- *
- * <ol>
- *   <li>{@link ExchangeHandler} picks the worker, and {@link WorkerLifecycle#begin} gives its attempt a fencing token.
- *       The {@code TurnLoop} of the instance then runs that attempt.
- *   <li>{@link RunningAttempts#reconcile} drops a result with another token. It passes a valid result to
- *       {@link WorkerLifecycle}, or to {@link RosterMail} for a message. They store the deadline that the result
- *       carries. If the instance is lost before it reports a result, the turn is due again, and {@link CrashSuspicion}
- *       counts the crash.
- * </ol>
- *
- * <p>This class joins the parts that do the work:
+ * <p>Three kinds of requests reach a roster, all on its partition thread:
  *
  * <ul>
- *   <li>{@link WorkerLifecycle} is the state machine of a worker. Read it first.
- *   <li>{@link CommandHandler}, {@link RosterMail}, {@link ExchangeHandler} and {@link OutboxHandler} turn commands
- *       into its events.
- *   <li>{@link EntryColumns} holds the workers, and {@link ChangeTracker} records what the store needs.
+ *   <li><b>Commands</b> of the application go to the {@link CommandHandler}, and messages to the {@link RosterMail}.
+ *       Changes that the application has made in a transaction come through the {@link OutboxHandler}.
+ *   <li><b>Exchanges</b> of the turn loop go to the {@link ExchangeHandler}. Each turn passes through {@link #exchange}
+ *       twice. One exchange hands out the attempt, and a later one brings back its result.
+ *   <li><b>The save loop</b> takes a {@link #checkpoint} of the {@link SaveLog}, and writes it to the store. Then it
+ *       calls {@link #compare}, so that the roster forgets the saved changes.
  * </ul>
  *
- * <p>A part that has replicated state must appear in {@link #extras} and {@link #of}, and usually in
- * {@link #mergedWith}.
+ * <p>The handlers change a worker only through {@link WorkerLifecycle}, so read that class next. This class builds the
+ * parts, and copies their state for a new replica. A part that has replicated state must appear in {@link #extras} and
+ * {@link #of}, and usually in {@link #mergedWith}.
  */
 public final class WorkerRoster extends Roster {
 
-    private final VersionClock versions = new VersionClock();
-    private final CallerTraces traces = new CallerTraces();
     private final TurnLoopNotifier turnLoop;
     private final EntryColumns workers;
     private final ChangeTracker changes;
@@ -65,7 +56,7 @@ public final class WorkerRoster extends Roster {
     private final RunningAttempts attempts;
     private final OutboxHandler outbox;
     private final ExchangeHandler exchanges;
-    private final CommandHandler calls;
+    private final CommandHandler commands;
     private final RosterClock clock;
     private Consumer<WorkerSnapshot> endListener = ended -> {};
 
@@ -75,7 +66,7 @@ public final class WorkerRoster extends Roster {
     }
 
     private WorkerRoster(@Nullable SaveLog log, TurnLoopNotifier turnLoop) {
-        this(log, turnLoop, new EntryColumns(turnLoop::announceDeadline));
+        this(log, turnLoop, new EntryColumns(turnLoop));
     }
 
     private WorkerRoster(@Nullable SaveLog log, TurnLoopNotifier turnLoop, EntryColumns workers) {
@@ -83,15 +74,16 @@ public final class WorkerRoster extends Roster {
         this.turnLoop = turnLoop;
         this.workers = workers;
         changes = new ChangeTracker(workers, log);
-        statistics = new RosterStatistics(workers, versions, traces);
-        lifecycle = new WorkerLifecycle(this, workers, changes, versions, traces);
+        statistics = new RosterStatistics(workers);
+        lifecycle = new WorkerLifecycle(this, workers, changes);
         mail = new RosterMail(this, workers, lifecycle, changes, statistics, turnLoop);
         attempts = new RunningAttempts(workers, lifecycle, mail, statistics, turnLoop);
         outbox = new OutboxHandler(workers, lifecycle, changes, turnLoop);
         clock = new RosterClock(processedCommands(), workers, lifecycle, mail);
         exchanges = new ExchangeHandler(
-                this, workers, lifecycle, changes, attempts, mail, outbox, clock, statistics, versions, turnLoop);
-        calls = new CommandHandler(this, workers, lifecycle, changes, exchanges, mail, statistics, turnLoop);
+                this, workers, lifecycle, changes, attempts, mail, outbox, clock, statistics, turnLoop);
+        commands =
+                new CommandHandler(this, workers, lifecycle, changes, attempts, exchanges, mail, statistics, turnLoop);
     }
 
     /**
@@ -113,9 +105,12 @@ public final class WorkerRoster extends Roster {
         return crashed;
     }
 
-    // Calls
+    // Commands
 
-    /** Must precede each call, with the clocks of the owner; see {@link RosterClock}. */
+    /**
+     * Must precede each command. Gives the {@link RosterClock} the owner's clocks, so that all replicas use the same
+     * times.
+     */
     public void setTime(long wallTime, long clusterTime) {
         clock.set(wallTime, clusterTime);
     }
@@ -125,7 +120,7 @@ public final class WorkerRoster extends Roster {
     protected void onCommand(long now) {}
 
     public CommandHandler calls() {
-        return calls;
+        return commands;
     }
 
     @Override
@@ -138,14 +133,7 @@ public final class WorkerRoster extends Roster {
 
     @Override
     protected void terminateSlot(int slot, long now) {
-        WorkerEntry entry = workers.entry(slot);
-        statistics.recordWaitIfOverdue(slot, now);
-        if (entry.attempt() != null) {
-            attempts.addOrphan(workers.name[slot], entry.attempt());
-        }
-        String name = workers.name[slot];
-        lifecycle.terminate(slot, entry, now);
-        mail.giveUpAll(name, RosterMail.TERMINATED, now);
+        commands.terminate(slot, now);
     }
 
     // Messages
@@ -165,7 +153,10 @@ public final class WorkerRoster extends Roster {
         return exchange(exchange, null);
     }
 
-    /** Ends attempts and begins others. The watcher is ignored unless the exchange comes from the home. */
+    /**
+     * Ends the attempts that are over, and begins the due ones. If the exchange comes from the owner, the watcher hears
+     * of new deadlines until the next exchange. Otherwise, it is ignored.
+     */
     public Answer exchange(Exchange exchange, @Nullable Watcher watcher) {
         return exchanges.execute(exchange, watcher);
     }
@@ -233,7 +224,10 @@ public final class WorkerRoster extends Roster {
         return isComparedIn(0);
     }
 
-    /** See {@link SaveLog#isComparedIn}; true without a store. */
+    /**
+     * Whether this replica was found to have all that the store has, in this epoch of the member list or a later one.
+     * Until then, it hands out no turns. Always true without a store.
+     */
     public boolean isComparedIn(long epoch) {
         return changes.isComparedIn(epoch);
     }
@@ -303,12 +297,12 @@ public final class WorkerRoster extends Roster {
                 workers.entries(),
                 workers.deferred.toLongArray(),
                 changes.snapshot(),
-                versions.isInMinority(),
+                lifecycle.isInMinority(),
                 clock.offset(),
                 clock.latestTime(),
                 changes.recordsUntil,
-                traces.names(),
-                traces.contexts(),
+                workers.traces.keySet().toArray(String[]::new),
+                workers.traces.values().toArray(String[]::new),
                 attempts.orphanNames(),
                 attempts.orphans(),
                 attempts.stopping(),
@@ -331,10 +325,9 @@ public final class WorkerRoster extends Roster {
         roster.load(snapshot);
         roster.workers.restore(extras);
         roster.mail.restore(extras.mail());
-        roster.versions.setInMinority(extras.isInMinority());
+        roster.lifecycle.setInMinority(extras.isInMinority());
         roster.clock.restore(extras);
         roster.changes.recordsUntil = extras.recordsUntil();
-        roster.traces.restore(extras);
         roster.attempts.restore(extras);
         roster.exchanges.restore(extras);
         roster.statistics.restore(extras);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 @Slow
 class DeadlineIndexTests {
-    private final EntryColumns workers = new EntryColumns(dueAt -> {});
+    private final EntryColumns workers = new EntryColumns(new TurnLoopNotifier());
 
     @Test
     void firstSlotIsThatOfAScanWhileWorkersComeChangeAndGo() {

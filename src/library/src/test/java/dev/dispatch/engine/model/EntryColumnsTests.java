@@ -21,7 +21,7 @@ class EntryColumnsTests {
     private static final int WORKERS = 40;
     private static final long NOW = 1_800_000_000_000L;
 
-    private final EntryColumns workers = new EntryColumns(dueAt -> {});
+    private final EntryColumns workers = new EntryColumns(new TurnLoopNotifier());
 
     @Test
     void entriesComeBackAsTheyWereSet() {

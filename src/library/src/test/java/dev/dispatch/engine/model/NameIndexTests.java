@@ -22,7 +22,7 @@ class NameIndexTests {
     @RepeatedTest(20)
     void indexAgreesWithMapAfterRandomChanges(RepetitionInfo repetition) {
         SplittableRandom random = new SplittableRandom(repetition.getCurrentRepetition());
-        WorkerColumns workers = new EntryColumns(dueAt -> {});
+        WorkerColumns workers = new EntryColumns(new TurnLoopNotifier());
         Map<String, Long> expected = new HashMap<>();
         List<String> alive = new ArrayList<>();
         for (long step = 0; step < 5_000; step++) {
@@ -49,7 +49,7 @@ class NameIndexTests {
 
     @Test
     void columnsAndIndexShrinkWithWorkers() {
-        WorkerColumns workers = new EntryColumns(dueAt -> {});
+        WorkerColumns workers = new EntryColumns(new TurnLoopNotifier());
         for (int i = 0; i < 10_000; i++) {
             workers.add(worker("Worker " + i, i));
         }

@@ -9,9 +9,9 @@ import dev.dispatch.grid.roster.WorkerSnapshot;
 import org.junit.jupiter.api.Test;
 
 class WorkerLifecycleTests {
-    private final EntryColumns workers = new EntryColumns(dueAt -> {});
-    private final WorkerLifecycle lifecycle = new WorkerLifecycle(
-            new WorkerRoster(), workers, new ChangeTracker(workers, null), new VersionClock(), new CallerTraces());
+    private final EntryColumns workers = new EntryColumns(new TurnLoopNotifier());
+    private final WorkerLifecycle lifecycle =
+            new WorkerLifecycle(new WorkerRoster(), workers, new ChangeTracker(workers, null));
 
     @Test
     void eventThatThePhaseDoesNotAllowChangesNothing() {

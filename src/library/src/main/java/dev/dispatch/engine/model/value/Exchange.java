@@ -100,7 +100,7 @@ public record Exchange(
         public enum Option {
             /** The home may be on the smaller side of a split. */
             IN_MINORITY,
-            /** One of the turns may be that of a worker under {@code CrashSuspicion}. */
+            /** One of the turns may be that of a worker that is suspected of crashing instances. */
             TAKES_SUSPECT,
             /** Each turn waits until the store has the state that the turn starts from. */
             AWAITS_STORE,

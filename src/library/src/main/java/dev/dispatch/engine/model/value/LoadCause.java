@@ -6,6 +6,6 @@ public enum LoadCause {
     START,
     /** The instances were killed after they had begun a graceful stop. The attempts are lost, but not to blame. */
     KILL_DURING_STOP,
-    /** An instance may have crashed. That counts against each attempt; see {@code CrashSuspicion}. */
+    /** An instance may have crashed. That counts against each attempt; see {@code WorkerLifecycle.crash}. */
     CRASH
 }

@@ -27,23 +27,22 @@ import org.jspecify.annotations.Nullable;
  *       instance drops it, and a missing field is read as zero or null, so let that value mean "none".
  *   <li>Give it a place in {@code RowCodec}. The compiler finds the calls of the constructor, and
  *       {@code WorkerEntryTests} checks the rest of these two steps.
- *   <li>Set it in the transitions of {@code WorkerLifecycle}, and in {@code CrashSuspicion}, which holds and pauses
- *       workers after crashes.
+ *   <li>Set it in the transitions of {@code WorkerLifecycle}.
  *   <li>If it must survive a restart, add a column to {@code store.WorkerColumn}, and let the transition call
  *       {@code nextVersion} and {@code changes.save}. Leave {@link #fingerprint} alone: it covers the version, and
  *       replicas of an older release must compute the same marks.
  * </ol>
  *
  * @param state as the application encodes it; a roster never decodes it
- * @param version see {@code VersionClock}
+ * @param version rises with each change, and decides a merge; normally the time of the last change
  * @param lastDueAt the deadline of the last committed turn; {@link #NO_TURN} before the first
  * @param tookMillis the duration of the last attempt that had a result
- * @param crashes how many attempts in a row have ended in a crash; see {@code CrashSuspicion}
+ * @param crashes how many attempts in a row have ended in a crash; see {@code WorkerLifecycle.crash}
  * @param failure the last failure; null if no attempt has ever failed
  * @param attempt the running attempt; null if there is none
  * @param schedule see {@link Deadline#schedule}
  * @param plannedAt see {@link Deadline#plannedAt}
- * @param edit a checksum that changes whenever a call replaces the state; 0 at first. It is part of the id of a turn
+ * @param edit a checksum that changes whenever a command replaces the state; 0 at first. It is part of the id of a turn
  * @param history null until the first attempt has ended
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content
@@ -124,6 +123,11 @@ public record WorkerEntry(
         /** The message of a turn whose last attempt has failed for this reason. */
         public static String gaveUpAfter(int attempts, String reason) {
             return GAVE_UP + attempts + (attempts == 1 ? " attempt: " : " attempts: ") + reason;
+        }
+
+        /** The message of a turn that is paused after this many crashes. */
+        public static String crashed(int crashes) {
+            return CRASHED + crashes + " times in a row";
         }
 
         /** Counts the running attempt of a worker as one more failure of its turn. */
@@ -278,6 +282,10 @@ public record WorkerEntry(
         return paused && hasUsedUpAttempts();
     }
 
+    public boolean isPausedByCrashes() {
+        return paused && crashes > CRASHES_OF_A_SUSPECT;
+    }
+
     /** Whether the present turn has no attempts left. Unless the worker is paused, its handler runs next. */
     public boolean hasUsedUpAttempts() {
         return failure != null && isFailing() && failure.message().startsWith(Failure.GAVE_UP);
@@ -288,7 +296,7 @@ public record WorkerEntry(
         return attempt != null && attempt.message() != null;
     }
 
-    /** Whether this worker is suspected of crashing instances; see {@code CrashSuspicion}. */
+    /** Whether this worker is suspected of crashing instances; see {@code WorkerLifecycle.crash}. */
     public boolean isSuspect() {
         return crashes >= CRASHES_OF_A_SUSPECT;
     }
