@@ -162,22 +162,22 @@ final class ChangeTracker {
         return change != null && change.arrival() > log().storedMark().number() ? change : null;
     }
 
-    /** See {@link SaveLog#isComparedIn}; true without a store. */
+    /** Whether this replica was found to have all that the store has. True without a store. */
     boolean isComparedIn(long epoch) {
         return log == null || log.isComparedIn(epoch);
     }
 
-    /** See {@link SaveLog#isAwaited}; false without a store. */
+    /** Whether a caller waits until the store has the state of a worker. False without a store. */
     boolean isAwaited(String name) {
         return log != null && log.isAwaited(name);
     }
 
-    /** See {@link SaveLog#isUnsaved}; false without a store. */
+    /** Whether the store may lack a change of a worker that is not deferred. False without a store. */
     boolean isUnsaved(String name) {
         return log != null && log.isUnsaved(name);
     }
 
-    /** See {@link UnsavedMail#isBehindWith}; false without a store. */
+    /** Whether a worker has unsaved follow-ups while the saves are behind. False without a store. */
     boolean isBehindWith(String name) {
         return log != null && log.mail().isBehindWith(name);
     }

@@ -157,7 +157,7 @@ final class EntryColumns extends WorkerColumns {
         return dueAt(slot) < limit && entries.version(slot) < limit;
     }
 
-    /** See {@link WorkerEntry#dueSince}. */
+    /** The time from which the next attempt counts as late. That is never before the worker's last change. */
     long dueSince(int slot) {
         return Math.max(dueAt(slot), entries.version(slot));
     }
@@ -193,7 +193,7 @@ final class EntryColumns extends WorkerColumns {
         return mailboxes.waiting() == 0 ? null : mailboxes.first(name[slot]);
     }
 
-    /** See {@link Mailboxes#calledNames}. */
+    /** A view of the names whose mailboxes have a message of {@code Workers.call}. */
     Set<String> calledNames() {
         return mailboxes.calledNames();
     }

@@ -1,8 +1,11 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.mailbox.UsedKeys;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.grid.roster.Roster;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -14,11 +17,23 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The follow-ups that the turns of a roster without a store have made, until their targets have confirmed them. */
+/**
+ * The follow-ups of a roster without a store, which has no outbox to carry them. A roster has two roles:
+ *
+ * <ul>
+ *   <li>As a <em>source</em>, it keeps the follow-ups that its turns have made, until their targets have applied them.
+ *   <li>As a <em>target</em>, it keeps a receipt for each follow-up that it has applied, until the source has removed
+ *       that follow-up. The ids of commands are not enough to deduplicate, because a source can be unable to act for
+ *       longer than a roster remembers them.
+ * </ul>
+ */
 public final class FollowUpQueue {
 
     /** The turn loop hears of old follow-ups at this interval, because an answer can get lost. */
     private static final long REMINDER_MILLIS = 1_000;
+
+    /** Only a crash or an outage just after the removal of a follow-up leaves its receipt behind for this long. */
+    private static final long RECEIPT_RETENTION_MILLIS = Duration.ofDays(30).toMillis();
 
     private record Target(String kind, String name) {
 
@@ -34,7 +49,9 @@ public final class FollowUpQueue {
     /** Not replicated, so no change of the roster may depend on it. */
     private long reportAt = Long.MIN_VALUE;
 
-    FollowUpQueue() {}
+    private final UsedKeys receipts = new UsedKeys();
+
+    // At the source
 
     void add(FollowUp followUp) {
         if (byId.putIfAbsent(followUp.id(), followUp) == null) {
@@ -94,5 +111,24 @@ public final class FollowUpQueue {
 
     long nextReportAt() {
         return byId.isEmpty() ? Roster.NEVER : Math.max(0, reportAt);
+    }
+
+    // At the target
+
+    public void addReceipt(FollowUp followUp, long now) {
+        receipts.add(new UsedKey(followUp.row().name(), followUp.id().toString(), now + RECEIPT_RETENTION_MILLIS));
+    }
+
+    public boolean hasReceipt(FollowUp followUp) {
+        return receipts.find(followUp.row().name(), followUp.id().toString()) != null;
+    }
+
+    public void removeReceipt(String target, UUID followUp) {
+        receipts.remove(target, followUp.toString());
+    }
+
+    /** All receipts, for their expiry and for a copy of the roster. */
+    UsedKeys receipts() {
+        return receipts;
     }
 }

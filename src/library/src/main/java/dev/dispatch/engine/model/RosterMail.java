@@ -93,7 +93,6 @@ public final class RosterMail {
     // These stay empty with a store. Keys and follow-ups then wait in UnsavedMail, until the store has them
     private final UsedKeys keys = new UsedKeys();
     private final FollowUpQueue followUps = new FollowUpQueue();
-    private final FollowUpReceipts applied = new FollowUpReceipts();
 
     RosterMail(
             Roster roster,
@@ -327,10 +326,6 @@ public final class RosterMail {
 
     public FollowUpQueue followUps() {
         return followUps;
-    }
-
-    public FollowUpReceipts appliedFollowUps() {
-        return applied;
     }
 
     // The reply to a call
@@ -638,7 +633,7 @@ public final class RosterMail {
 
     void expire(long now) {
         keys.expire(now);
-        applied.receipts.expire(now);
+        followUps.receipts().expire(now);
         replies.expire(now, reply -> forget(reply, this::report));
     }
 
@@ -684,7 +679,7 @@ public final class RosterMail {
                 replies.all(),
                 keys.all(),
                 followUps.all().toList(),
-                applied.receipts.all(),
+                followUps.receipts().all(),
                 List.copyOf(unreported));
     }
 
@@ -697,7 +692,7 @@ public final class RosterMail {
         snapshot.replies().forEach(replies::add);
         snapshot.keys().forEach(keys::add);
         snapshot.followUps().forEach(followUps::add);
-        snapshot.receipts().forEach(applied.receipts::add);
+        snapshot.receipts().forEach(followUps.receipts()::add);
         unreported.addAll(snapshot.unreported());
     }
 
@@ -713,7 +708,7 @@ public final class RosterMail {
         return mailboxes.heapBytes(padding)
                 + replies.heapBytes(padding)
                 + keys.heapBytes()
-                + applied.receipts.heapBytes()
+                + followUps.receipts().heapBytes()
                 + pendingBytes;
     }
 }

@@ -11,8 +11,10 @@ import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Failure;
 import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
@@ -28,8 +30,10 @@ final class RosterStatistics {
 
     private final EntryColumns workers;
 
-    /** Only the store has the workers that ended earlier. */
-    private final BoundedLog<WorkerSnapshot> recentlyEnded = new BoundedLog<>(MAX_ENDED_BYTES, RosterBytes::ofEnded);
+    /** The oldest comes first. Only the store has the workers that ended earlier. */
+    private final Deque<WorkerSnapshot> recentlyEnded = new ArrayDeque<>(0);
+
+    private long endedBytes;
 
     private Activity activity = new Activity();
 
@@ -46,13 +50,18 @@ final class RosterStatistics {
         activity.recordResult(result.isFailure(), now);
     }
 
+    /** Keeps the latest ends up to {@link #MAX_ENDED_BYTES}. The newest one stays even if it is larger. */
     void recordEnd(WorkerSnapshot ended) {
         recentlyEnded.add(ended);
+        endedBytes += RosterBytes.ofEnded(ended);
+        while (endedBytes > MAX_ENDED_BYTES && recentlyEnded.size() > 1) {
+            endedBytes -= RosterBytes.ofEnded(recentlyEnded.remove());
+        }
     }
 
     /** The oldest comes first. */
     List<WorkerSnapshot> recentlyEnded() {
-        return recentlyEnded.items();
+        return List.copyOf(recentlyEnded);
     }
 
     @Nullable
@@ -94,7 +103,7 @@ final class RosterStatistics {
     RosterCount count(MailCount mail, long otherBytes) {
         EntryCounts counts = workers.counts();
         long bytes = otherBytes
-                + recentlyEnded.bytes()
+                + endedBytes
                 + (long) RosterBytes.WORKER_BYTES * workers.size()
                 + workers.nameLengths()
                 + counts.contentBytes()
@@ -125,7 +134,7 @@ final class RosterStatistics {
         Stream.concat(a.recentlyEnded().stream(), b.recentlyEnded().stream())
                 .distinct()
                 .sorted(Comparator.comparingLong(WorkerSnapshot::endedAt).thenComparing(WorkerSnapshot::name))
-                .forEach(recentlyEnded::add);
+                .forEach(this::recordEnd);
     }
 
     int[] activityRows() {
@@ -133,7 +142,7 @@ final class RosterStatistics {
     }
 
     void restore(WorkerRosterSnapshot snapshot) {
-        snapshot.recentlyEnded().forEach(recentlyEnded::add);
+        snapshot.recentlyEnded().forEach(this::recordEnd);
         activity = new Activity(snapshot.activity());
     }
 }

@@ -11,7 +11,9 @@ import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
+import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
@@ -19,19 +21,22 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which changes of a {@link WorkerRoster} the store has, and which it lacks. The log is replicated with the
- * roster, so a new owner saves what the last one did not. A change goes through three steps:
+ * roster, so a new owner saves what the last one did not. A {@link Mark} identifies the history of a roster: it counts
+ * the changes, and chains a hash over them. A change goes through three steps:
  *
  * <ol>
- *   <li>The change moves the {@link Mark} of the roster, and its worker is {@linkplain #queue queued}.
+ *   <li>The change moves the mark of the roster, and its worker is {@linkplain #queue queued}.
  *   <li>A {@linkplain #checkpoint checkpoint} collects the queued workers. The store gets them together with the mark.
  *   <li>The roster is {@linkplain #compare compared} with the stored mark, and forgets the changes up to that mark.
  * </ol>
@@ -122,6 +127,9 @@ public final class SaveLog {
             List<UnsavedMail.Change> mail,
             List<UnsavedMail.Omission> omissions) {}
 
+    /** {@code number} is that of the mark after the caller's command, and {@code names} selects its workers. */
+    private record Caller(UUID process, long ticket, long number, Supplier<Predicate<String>> names) {}
+
     private final long load;
     private Mark mark;
     private Mark stored;
@@ -137,13 +145,22 @@ public final class SaveLog {
     /** Checkpoints are full until the store has a mark of this number. */
     private long fullFrom;
 
-    private final UnsavedWorkers unsaved = new UnsavedWorkers();
+    /** The workers that the next save writes, each with its last change. */
+    private Map<String, Change> queued = new LinkedHashMap<>();
+
+    /** The workers that are set aside because the store refuses their rows. The oldest rejection comes first. */
+    private final Map<String, Change> rejected = new LinkedHashMap<>();
+
     private final UnsavedMail mail = new UnsavedMail();
 
     /** The rows of the outbox that are applied but not deleted yet, each with the number of its change. */
     private final Map<OutboxReceipt, Long> receipts = new LinkedHashMap<>();
 
-    private final WaitingCallers callers = new WaitingCallers();
+    /**
+     * The callers that wait until the store has their commands. They are not replicated. After a failover, a caller
+     * repeats its command at the new owner, so its answer and its acknowledgment come from the same replica.
+     */
+    private final List<Caller> callers = new ArrayList<>();
 
     /**
      * Creates the log of a roster that is loaded at a stored mark. {@code load} is random, so no other load produces
@@ -164,95 +181,27 @@ public final class SaveLog {
         comparedIn = copy.comparedIn();
         required = copy.required();
         fullFrom = copy.fullFrom();
-        unsaved.restore(copy);
-        mail.restore(copy);
+        copy.unsaved().forEach(change -> queued.put(change.name(), change));
+        copy.rejected().forEach(change -> rejected.put(change.name(), change));
+        mail.restore(copy.mail(), copy.omissions());
         for (int i = 0; i < copy.receiptNumbers().length; i++) {
             receipts.put(copy.receipts().get(i), copy.receiptNumbers()[i]);
         }
     }
 
-    Snapshot snapshot() {
-        return new Snapshot(
-                load,
-                mark,
-                stored,
-                List.copyOf(checkpoints),
-                comparedIn,
-                required,
-                fullFrom,
-                List.copyOf(unsaved.queued()),
-                List.copyOf(unsaved.rejected()),
-                List.copyOf(receipts.keySet()),
-                receipts.values().stream().mapToLong(Long::longValue).toArray(),
-                List.copyOf(mail.changes()),
-                mail.omissions());
-    }
-
-    /** Identifies the load that this roster comes from. The roster knows no command from before it. */
-    public long loadId() {
-        return load;
-    }
-
-    /** The latest mark that the store is known to have. */
-    public Mark storedMark() {
-        return stored;
-    }
-
-    /**
-     * Whether this replica was found to have all that the store has, in this epoch of the member list or a later one.
-     */
-    public boolean isComparedIn(long epoch) {
-        return comparedIn >= epoch;
-    }
-
-    Summary summary(EntryColumns workers) {
-        return new Summary(
-                load,
-                stored,
-                mark.number(),
-                comparedIn,
-                needsSave(),
-                unsaved.queued().size() + mail.changes().size() + (isFull() ? workers.size() : 0),
-                unsaved.rejected().size(),
-                workers.deferred.cardinality(),
-                workers.deferredBytes());
-    }
-
-    /** The number of the mark with which the store has all queued changes. */
-    long requiredNumber() {
-        return required;
-    }
-
-    private boolean needsSave() {
-        return stored.number() < required;
-    }
-
-    private boolean isFull() {
-        return stored.number() < fullFrom;
-    }
+    // Step 1: a change
 
     /** Moves the mark, for a change with this fingerprint. */
     void advance(long change) {
         mark = mark.next(change);
     }
 
-    /** Asks for a save, even if no worker has changed. */
-    void requireSave() {
-        advance(0);
-        required = mark.number();
-    }
-
-    /** Makes the next checkpoint {@linkplain RosterCheckpoint#isFull full}. */
-    public void requireFullSave() {
-        requireSave();
-        fullFrom = mark.number();
-    }
-
-    /** Queues a worker for the next save; {@code ended} is null if the worker lives. */
+    /** Queues a worker for the next save, also one that was rejected before; {@code ended} is null if it lives. */
     void queue(String name, @Nullable WorkerSnapshot ended, boolean isAwaited) {
         advance(name.hashCode());
         required = mark.number();
-        unsaved.queue(name, required, ended, isAwaited);
+        queued.put(name, new Change(name, required, isAwaited ? required : lastAwaited(name), ended, ""));
+        rejected.remove(name);
     }
 
     /** Queues a message that the store cannot have yet. */
@@ -276,41 +225,6 @@ public final class SaveLog {
         mail.add(change, required, lastCheckpoint);
     }
 
-    UnsavedMail mail() {
-        return mail;
-    }
-
-    @Nullable
-    WorkerSnapshot unsavedEnd(String name) {
-        return unsaved.end(name);
-    }
-
-    long bytesOfEnded(IntToLongFunction padding) {
-        return unsaved.bytesOfEnded(padding);
-    }
-
-    /** Bounds the size of the log during a long outage. {@code workers} is the number of living workers. */
-    void trim(int workers) {
-        if (unsaved.queued().size() + unsaved.rejected().size() > workers + MAX_ENDS) {
-            unsaved.clearForFullSave();
-            requireFullSave();
-        }
-    }
-
-    /** Whether the store may lack a change of a worker. Deferred changes do not count. */
-    boolean isUnsaved(String name) {
-        return isFull() || unsaved.contains(name);
-    }
-
-    /** Whether a caller waits until the store has the state of a worker. */
-    boolean isAwaited(String name) {
-        return unsaved.lastAwaited(name) > stored.number();
-    }
-
-    boolean hasReceipt(OutboxReceipt row) {
-        return receipts.containsKey(row);
-    }
-
     /** Records an applied row of the outbox, which the next save deletes. */
     void addReceipt(OutboxReceipt row) {
         advance(row.id());
@@ -323,60 +237,41 @@ public final class SaveLog {
      * this method.
      */
     public void addWaitingCaller(UUID process, long ticket, Supplier<Predicate<String>> names) {
-        callers.add(process, ticket, mark.number(), names);
+        callers.add(new Caller(process, ticket, mark.number(), names));
     }
 
-    /** Leaves workers out of checkpoints until they change or are {@linkplain #retryRejected retried}. */
-    public void reject(List<RejectedWorker> rejections) {
-        for (RejectedWorker rejection : rejections) {
-            advance(rejection.name().hashCode());
-            unsaved.reject(rejection, mark.number());
-        }
+    /** Asks for a save, even if no worker has changed. */
+    void requireSave() {
+        advance(0);
+        required = mark.number();
     }
 
-    /** Queues the workers again that have been rejected for longest, because somebody may have repaired the store. */
-    public void retryRejected(Roster roster) {
-        for (Change change : unsaved.rejected().stream().limit(MAX_RETRIED).toList()) {
-            queue(change.name(), change.ended(), false);
-            if (unsaved.row(change.name(), roster) == null) {
-                requireFullSave(); // the store has refused to end a row that only it has
-            }
-        }
-    }
+    // Step 2: a checkpoint
 
-    /** Notes that a save may write the present mark, if the store needs one. */
-    public void recordCheckpoint() {
-        if (needsSave()) {
-            advance(1); // so that two checkpoints never have the same mark
-            checkpoints.add(mark);
-            if (!unsaved.rejected().isEmpty()) {
-                mail.omit(mark.number(), unsaved::isRejected);
-            }
-        }
-    }
-
-    /** Null if the store needs nothing. */
+    /** Collects what the next save writes, and whom it acknowledges. Returns null if the store needs nothing. */
     @Nullable
     RosterCheckpoint checkpoint(Roster roster, Mailboxes mailboxes) {
         if (!needsSave()) {
             return null;
         }
         recordCheckpoint();
-        List<String> skipped =
-                isFull() ? unsaved.rejected().stream().map(Change::name).toList() : List.of();
+        List<String> skipped = isFull() ? List.copyOf(rejected.keySet()) : List.of();
         Set<String> omitted = mail.omittedFrom(mark.number());
         List<Envelope> messages = isFull()
                 ? mailboxes
                         .all()
-                        .filter(message -> !unsaved.isRejected(message.name()))
+                        .filter(message -> !rejected.containsKey(message.name()))
                         .toList()
                 : mail.select(Envelope.class, omitted);
-        List<Acknowledgment> acknowledgments = new ArrayList<>(callers.acknowledgments(unsaved.rejected()));
+        List<Acknowledgment> acknowledgments = new ArrayList<>();
+        for (Caller caller : callers) {
+            acknowledgments.add(new Acknowledgment(caller.process(), caller.ticket(), rejection(caller)));
+        }
         mail.select(Reply.class, omitted).forEach(reply -> acknowledgments.add(Acknowledgment.of(reply, true)));
         return new RosterCheckpoint(
                 stored,
                 mark,
-                unsaved.rows(roster, isFull()),
+                rows(roster),
                 isFull(),
                 skipped,
                 receipts.keySet().stream()
@@ -390,7 +285,41 @@ public final class SaveLog {
                 acknowledgments);
     }
 
-    /** See {@link WorkerRoster#compare}. */
+    /** Notes that a save may write the present mark, if the store needs one. */
+    public void recordCheckpoint() {
+        if (needsSave()) {
+            advance(1); // so that two checkpoints never have the same mark
+            checkpoints.add(mark);
+            if (!rejected.isEmpty()) {
+                mail.omit(mark.number(), rejected::containsKey);
+            }
+        }
+    }
+
+    /**
+     * The rows that a save writes: those of the queued workers and, in a full save, of all living ones that are not
+     * rejected.
+     */
+    private List<WorkerSnapshot> rows(Roster roster) {
+        Stream<String> names = isFull()
+                ? Stream.concat(roster.names().stream(), queued.keySet().stream())
+                        .distinct()
+                : queued.keySet().stream();
+        return names.filter(name -> !rejected.containsKey(name))
+                .map(name -> row(name, roster))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** The queued end of a worker, or else its present state; null if there is neither. */
+    private @Nullable WorkerSnapshot row(String name, Roster roster) {
+        WorkerSnapshot ended = unsavedEnd(name);
+        return ended != null ? ended : roster.findAsStored(name);
+    }
+
+    // Step 3: the comparison with the store
+
+    /** Forgets what the store has, if {@code found} is the mark of a checkpoint. Otherwise, tells what is wrong. */
     Comparison compare(Mark known, Mark found, long epoch, Mailboxes mailboxes) {
         boolean isLoaded = comparedIn != NOT_COMPARED;
         if (checkpoints.contains(found)) {
@@ -423,7 +352,167 @@ public final class SaveLog {
                 .removeIf(receipt -> receipt.getValue() <= saved.number()
                         && !omitted.contains(receipt.getKey().name()));
         mail.removeSaved(saved.number(), mailboxes);
-        callers.removeSaved(saved.number());
-        unsaved.removeSaved(saved.number());
+        callers.removeIf(caller -> caller.number() < saved.number());
+        queued.values().removeIf(change -> change.number() <= saved.number());
+        if (queued.isEmpty()) {
+            queued = new LinkedHashMap<>(); // a map keeps its capacity
+        }
+    }
+
+    // What the store has, and what it lacks
+
+    /** The latest mark that the store is known to have. */
+    public Mark storedMark() {
+        return stored;
+    }
+
+    /** Identifies the load that this roster comes from. The roster knows no command from before it. */
+    public long loadId() {
+        return load;
+    }
+
+    /**
+     * Whether this replica was found to have all that the store has, in this epoch of the member list or a later one.
+     */
+    public boolean isComparedIn(long epoch) {
+        return comparedIn >= epoch;
+    }
+
+    /** The number of the mark with which the store has all queued changes. */
+    long requiredNumber() {
+        return required;
+    }
+
+    private boolean needsSave() {
+        return stored.number() < required;
+    }
+
+    /** Whether the store may lack a change of a worker. Deferred changes do not count. */
+    boolean isUnsaved(String name) {
+        return isFull() || queued.containsKey(name) || rejected.containsKey(name);
+    }
+
+    /** Whether a caller waits until the store has the state of a worker. */
+    boolean isAwaited(String name) {
+        return lastAwaited(name) > stored.number();
+    }
+
+    /** The number of the last change of a queued worker whose caller waits; 0 if there is none. */
+    private long lastAwaited(String name) {
+        Change change = queued.get(name);
+        return change == null ? 0 : change.awaited();
+    }
+
+    /** The last snapshot of a worker whose end is queued; null for any other name. */
+    @Nullable
+    WorkerSnapshot unsavedEnd(String name) {
+        Change change = queued.get(name);
+        return change == null ? null : change.ended();
+    }
+
+    boolean hasReceipt(OutboxReceipt row) {
+        return receipts.containsKey(row);
+    }
+
+    UnsavedMail mail() {
+        return mail;
+    }
+
+    Summary summary(EntryColumns workers) {
+        return new Summary(
+                load,
+                stored,
+                mark.number(),
+                comparedIn,
+                needsSave(),
+                queued.size() + mail.changes().size() + (isFull() ? workers.size() : 0),
+                rejected.size(),
+                workers.deferred.cardinality(),
+                workers.deferredBytes());
+    }
+
+    /** The heap for the workers that have ended, and that only this log still keeps. */
+    long bytesOfEnded(IntToLongFunction padding) {
+        return Stream.concat(queued.values().stream(), rejected.values().stream())
+                .map(Change::ended)
+                .filter(Objects::nonNull)
+                .mapToLong(ended -> RosterBytes.ofEnded(ended)
+                        + padding.applyAsLong(WorkerEntry.of(ended).state().length))
+                .sum();
+    }
+
+    // Rare cases: full saves, and workers that the store rejects
+
+    /** Makes the next checkpoint {@linkplain RosterCheckpoint#isFull full}. */
+    public void requireFullSave() {
+        requireSave();
+        fullFrom = mark.number();
+    }
+
+    private boolean isFull() {
+        return stored.number() < fullFrom;
+    }
+
+    /** Bounds the size of the log during a long outage. {@code workers} is the number of living workers. */
+    void trim(int workers) {
+        if (queued.size() + rejected.size() > workers + MAX_ENDS) {
+            // The full save writes all living workers, so only their rejections must stay
+            queued = new LinkedHashMap<>();
+            rejected.values().removeIf(change -> change.ended() != null);
+            requireFullSave();
+        }
+    }
+
+    /** Leaves workers out of checkpoints until they change or are {@linkplain #retryRejected retried}. */
+    public void reject(List<RejectedWorker> rejections) {
+        for (RejectedWorker rejection : rejections) {
+            String name = rejection.name();
+            advance(name.hashCode());
+            Change last = queued.containsKey(name) ? queued.remove(name) : rejected.get(name);
+            WorkerSnapshot ended = last == null ? null : last.ended();
+            rejected.put(name, new Change(name, mark.number(), 0, ended, rejection.reason()));
+        }
+    }
+
+    /** Queues the workers again that have been rejected for longest, because somebody may have repaired the store. */
+    public void retryRejected(Roster roster) {
+        for (Change change : rejected.values().stream().limit(MAX_RETRIED).toList()) {
+            queue(change.name(), change.ended(), false);
+            if (row(change.name(), roster) == null) {
+                requireFullSave(); // the store has refused to end a row that only it has
+            }
+        }
+    }
+
+    /** Tells a caller why a save leaves out a worker of its command. Empty if the save has all of them. */
+    private String rejection(Caller caller) {
+        if (rejected.isEmpty()) {
+            return ""; // so the names of the command need not be decoded
+        }
+        Predicate<String> isOfCommand = caller.names().get();
+        return rejected.values().stream()
+                .filter(change -> isOfCommand.test(change.name()))
+                .findFirst()
+                .map(change -> "%s (%s)".formatted(change.name(), change.rejection()))
+                .orElse("");
+    }
+
+    // Replicas
+
+    Snapshot snapshot() {
+        return new Snapshot(
+                load,
+                mark,
+                stored,
+                List.copyOf(checkpoints),
+                comparedIn,
+                required,
+                fullFrom,
+                List.copyOf(queued.values()),
+                List.copyOf(rejected.values()),
+                List.copyOf(receipts.keySet()),
+                receipts.values().stream().mapToLong(Long::longValue).toArray(),
+                List.copyOf(mail.changes()),
+                mail.omissions());
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wakes the turn loop of this process when something happens to a roster between two exchanges, such as a new deadline
  * or a message. The loop leaves a {@link Watcher} with each exchange for that purpose. A backup has no watcher, so its
- * notifier does nothing. The notifier is not replicated, so no change of the roster may depend on it.
+ * notifier wakes nobody. The notifier is not replicated, so no change of the roster may depend on it.
  */
 final class TurnLoopNotifier {
     /**

@@ -4,7 +4,6 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.MailChange;
 import dev.dispatch.engine.model.mailbox.Mailboxes;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
-import dev.dispatch.engine.model.mailbox.UnstoredMessages;
 import dev.dispatch.engine.model.value.FollowUp;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,6 +35,18 @@ public final class UnsavedMail {
 
     /** A checkpoint lacks the mail of this worker, because the store rejected the worker at that time. */
     public record Omission(long checkpoint, String name) {}
+
+    /**
+     * Notes that messages of a worker have come and gone between two saves, so the store needs no rows for them. But if
+     * the store rejects the worker, their rows must stay in the outbox.
+     */
+    public record UnstoredMessages(String name) implements MailChange {
+
+        @Override
+        public Object identity() {
+            return name;
+        }
+    }
 
     private Map<Object, Change> changes = new LinkedHashMap<>();
     private final List<Omission> omissions = new ArrayList<>();
@@ -146,9 +157,9 @@ public final class UnsavedMail {
         return List.copyOf(omissions);
     }
 
-    void restore(SaveLog.Snapshot snapshot) {
-        snapshot.mail().forEach(change -> changes.put(change.item().identity(), change));
-        snapshot.mail().forEach(change -> count(change.item()));
-        omissions.addAll(snapshot.omissions());
+    void restore(List<Change> unsaved, List<Omission> omitted) {
+        unsaved.forEach(change -> changes.put(change.item().identity(), change));
+        unsaved.forEach(change -> count(change.item()));
+        omissions.addAll(omitted);
     }
 }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries acknowledgments from the owners of rosters to waiting callers. Best effort: a caller that gets none repeats
- * its call. Thread-safe.
+ * its command. Thread-safe.
  */
 public final class Acknowledgments {
 

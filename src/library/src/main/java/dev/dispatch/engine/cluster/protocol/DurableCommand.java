@@ -99,7 +99,7 @@ public final class DurableCommand
         isDeferred = false; // the same object is sent again if its roster has migrated meanwhile
     }
 
-    /** A call that waits for a save runs together with the checkpoint of that save. */
+    /** A command that waits for a save runs together with the checkpoint of that save. */
     @Override
     public boolean canWait() {
         Committer owner = committer;
@@ -192,9 +192,9 @@ public final class DurableCommand
     }
 
     /**
-     * A call that waits for a save does not wait for the backups too, because the store keeps the change. If a backup
-     * misses the change and later becomes the owner, its mark differs from the stored mark, so the roster is loaded
-     * again.
+     * A command that waits for a save does not wait for the backups too, because the store keeps the change. If a
+     * backup misses the change and later becomes the owner, its mark differs from the stored mark, so the roster is
+     * loaded again.
      */
     @Override
     public boolean awaitsBackups() {

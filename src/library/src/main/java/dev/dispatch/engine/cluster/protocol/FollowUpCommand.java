@@ -2,7 +2,6 @@ package dev.dispatch.engine.cluster.protocol;
 
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.FollowUpQueue;
-import dev.dispatch.engine.model.FollowUpReceipts;
 import dev.dispatch.engine.model.RosterMail;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
@@ -117,14 +116,14 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
             int done = 0;
             for (FollowUp followUp : followUps) {
                 // After the receipt is forgotten, the processed command still stops a late copy
-                FollowUpReceipts applied = roster.mail().appliedFollowUps();
-                boolean isNew = !applied.contains(followUp)
+                FollowUpQueue target = roster.mail().followUps();
+                boolean isNew = !target.hasReceipt(followUp)
                         && roster.processedCommands().answerTo(followUp.id()) == null;
                 if (isNew && !tryOn(roster, followUp)) {
                     break;
                 }
                 roster.processedCommands().record(followUp.id(), 1);
-                applied.add(followUp, now);
+                target.addReceipt(followUp, now);
                 done++;
             }
             return done;
@@ -191,7 +190,7 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
             for (int i = 0; i < ids.size(); i++) {
-                roster.mail().appliedFollowUps().remove(names.get(i), ids.get(i));
+                roster.mail().followUps().removeReceipt(names.get(i), ids.get(i));
             }
             return ids.size();
         }

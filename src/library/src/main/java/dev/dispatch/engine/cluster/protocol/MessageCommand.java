@@ -132,7 +132,9 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         }
     }
 
-    /** See {@link RosterMail#passOn}. */
+    /**
+     * Brings the check of a message that waits for the successor of its finished worker; see {@link RosterMail#passOn}.
+     */
     record PassOn(Message checked, KeyCheck key, @Nullable NewWorker successor, long now) implements MessageCommand {
         @Override
         public PassOn at(long ownerTime) {

@@ -6,8 +6,8 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clocks of the instance that runs a call. No roster uses the wall clock of a caller, except for the deadlines of
- * turns.
+ * The clocks of the instance that runs a command. No roster uses the wall clock of a caller, except for the deadlines
+ * of turns.
  */
 public record OwnerClocks(InstantSource wall, InstantSource cluster) {
     /** The key of the clocks in the user context of their member. */

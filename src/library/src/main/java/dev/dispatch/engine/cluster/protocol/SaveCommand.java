@@ -81,7 +81,7 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullabl
         }
     }
 
-    /** See {@link WorkerRoster#queueDeferredChanges}. */
+    /** Queues the results that were left to a later save, because their workers take turns often. */
     record QueueDeferredChanges() implements SaveCommand<SaveLog.Summary> {
         @Override
         public SaveLog.Summary run(WorkerRoster roster) {
@@ -90,7 +90,7 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullabl
         }
     }
 
-    /** See {@link SaveLog#requireFullSave}. */
+    /** Makes the next save write all workers of the roster. */
     record RequireFullSave() implements SaveCommand<Boolean> {
         @Override
         public Boolean run(WorkerRoster roster) {
@@ -99,7 +99,7 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullabl
         }
     }
 
-    /** See {@link SaveLog#retryRejected}. */
+    /** Queues workers again whose rows the store has refused. */
     record RetryRejected() implements SaveCommand<Boolean> {
         @Override
         public Boolean run(WorkerRoster roster) {

@@ -35,7 +35,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         return run((WorkerRoster) roster);
     }
 
-    /** See {@link CommandHandler#runAwaited}. */
+    /** A command whose caller waits for the store, so that the turns of its workers wait for that save too. */
     record Awaited(RosterCommand<Integer> command) implements WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
@@ -147,7 +147,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
     }
 
-    /** See {@link CommandHandler#reschedule}. */
+    /** Sets the deadlines that a changed schedule gives after a deploy, and answers their number. */
     record RescheduleWorkers(List<NewDeadline> deadlines) implements WorkerCommand<Integer> {
 
         @Override
@@ -177,7 +177,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
     }
 
-    /** See {@link WorkerRoster#recentlyEnded}. */
+    /** Finds the workers that ended last and whose names contain the search text. */
     record FindRecentlyEnded(String search) implements RosterQuery<Roster.Slice> {
         @Override
         public Roster.Slice run(Roster roster) {

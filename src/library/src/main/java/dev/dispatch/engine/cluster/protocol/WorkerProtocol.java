@@ -15,7 +15,6 @@ import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.Reply;
-import dev.dispatch.engine.model.mailbox.UnstoredMessages;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.CheckpointMail;
@@ -51,7 +50,7 @@ public final class WorkerProtocol {
     public static List<CompactType<?>> types() {
         var exchange = recordType("dispatch.exchange-turns", WorkerCommand.ExchangeTurns.class);
         var update = recordType("dispatch.update-worker", WorkerCommand.UpdateWorker.class);
-        var call = recordType("dispatch.call", DurableCommand.Request.class);
+        var request = recordType("dispatch.call", DurableCommand.Request.class);
         return ProtocolTypes.with(
                 ProtocolTypes.roster(
                         new WorkerRoster(), WorkerRosterSnapshot.class, WorkerRoster::extras, WorkerRoster::of),
@@ -63,16 +62,16 @@ public final class WorkerProtocol {
                                 Objects.requireNonNull(in.readCompact("command")), null),
                         (out, operation) -> out.writeCompact("command", operation.command())),
                 new CompactType<>(
-                        call.typeName(),
-                        new DurableCommand(call.specimen()),
-                        in -> new DurableCommand(call.read(in)),
-                        (out, each) -> call.write(out, each.request())),
+                        request.typeName(),
+                        new DurableCommand(request.specimen()),
+                        in -> new DurableCommand(request.read(in)),
+                        (out, each) -> request.write(out, each.request())),
                 recordType("dispatch.acknowledgments", Acknowledgments.Message.class),
                 recordType("dispatch.message", Message.class),
                 recordType("dispatch.message-caller", Message.Caller.class),
                 recordType("dispatch.envelope", Envelope.class),
                 recordType("dispatch.removed-message", RemovedMessage.class),
-                recordType("dispatch.unstored-messages", UnstoredMessages.class),
+                recordType("dispatch.unstored-messages", UnsavedMail.UnstoredMessages.class),
                 recordType("dispatch.used-key", UsedKey.class),
                 recordType("dispatch.reply", Reply.class),
                 recordType("dispatch.mail-count", MailCount.class),

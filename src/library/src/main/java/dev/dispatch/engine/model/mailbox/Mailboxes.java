@@ -148,7 +148,7 @@ public final class Mailboxes {
         return mailbox == null ? List.of() : Collections.unmodifiableCollection(mailbox);
     }
 
-    /** See {@link MailCount#oldestSentAt}. */
+    /** The earliest time at which the first message of a mailbox was sent; {@link Long#MAX_VALUE} without messages. */
     public long oldestSentAt() {
         return firstsBySentAt.isEmpty() ? Long.MAX_VALUE : firstsBySentAt.firstKey();
     }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * Tells a caller that the store has its change, or that its message is handled.
  *
  * @param caller the process of the caller
- * @param ticket identifies one copy of a call in that process
- * @param rejection why the store lacks a worker of the call after all; else empty
+ * @param ticket identifies one copy of a command in that process
+ * @param rejection why the store lacks a worker of the command after all; else empty
  * @param reply null unless the caller waits for the outcome of a message
  * @param isStored false for a reply that is only in memory, which the caller must fetch by
  *     {@code MessageOutcomes.claim}

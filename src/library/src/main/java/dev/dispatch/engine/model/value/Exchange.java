@@ -79,10 +79,10 @@ public record Exchange(
     }
 
     /**
-     * The home's request for due turns. Each {@link Option} is a component, because the components are wire format.
+     * The owner's request for due turns. Each {@link Option} is a component, because the components are wire format.
      *
      * @param processes the processes in the cluster; the attempts of all other processes are lost
-     * @param limit how many turns the home can take
+     * @param limit how many turns the owner can take
      */
     public record Request(
             Set<UUID> processes,
@@ -96,30 +96,30 @@ public record Exchange(
             boolean skipsBacklog,
             boolean rewindsAfterMerge) {
 
-        /** What a request can say about its home, and about the turns that the home takes. */
+        /** What a request can say about the owner, and about the turns that the owner takes. */
         public enum Option {
-            /** The home may be on the smaller side of a split. */
+            /** The owner may be on the smaller side of a split. */
             IN_MINORITY,
             /** One of the turns may be that of a worker that is suspected of crashing instances. */
             TAKES_SUSPECT,
             /** Each turn waits until the store has the state that the turn starts from. */
             AWAITS_STORE,
             /**
-             * The store answers. So a turn waits for the save of the call that has set its state, and of a backlog of
-             * its own follow-ups.
+             * The store answers. So a turn waits for the save of the command that has set its state, and of a backlog
+             * of its own follow-ups.
              */
             AWAITS_CALLS,
-            /** The application starts or stops. So the home handles only the mailboxes in which a caller waits. */
+            /** The application starts or stops. So the owner handles only the mailboxes in which a caller waits. */
             ONLY_CALLED,
             /** The store gets each attempt before it begins. So a load can tell a job's lost run from a missed one. */
             RECORDS_ATTEMPTS,
             /**
-             * The home takes only attempts of the workers for which a caller waits. Each such worker keeps its own
+             * The owner takes only attempts of the workers for which a caller waits. Each such worker keeps its own
              * order of turn and messages. Needs {@code ProtocolFeature.CALLS_SKIP_BACKLOG}.
              */
             SKIPS_BACKLOG,
             /**
-             * A merged roster moves its delays back to the clock of the home. Needs
+             * A merged roster moves its delays back to the clock of the owner. Needs
              * {@code ProtocolFeature.REWIND_AFTER_MERGE}.
              */
             REWINDS_AFTER_MERGE
@@ -172,7 +172,7 @@ public record Exchange(
             boolean isAtHome,
             RosterEvents events,
             Map<String, List<Envelope>> pipelines) {
-        /** An answer to a process that is not the home. */
+        /** An answer to a process that is not the owner. */
         public Answer(long[] revoked) {
             this(revoked, Roster.NEVER, Roster.NEVER, false);
         }
@@ -192,7 +192,7 @@ public record Exchange(
                     Map.of());
         }
 
-        /** An answer to the home that hands out nothing. */
+        /** An answer to the owner that hands out nothing. */
         public static Answer withoutTurns(long[] revoked, long nextTurnAt, long waitingSince) {
             return new Answer(revoked, nextTurnAt, waitingSince, true);
         }
@@ -214,9 +214,9 @@ public record Exchange(
         }
     }
 
-    /** Listens to a roster until the next exchange of its home. Runs on the partition thread, so it must not block. */
+    /** Listens to a roster until the next exchange of its owner. Runs on the partition thread, so it must not block. */
     public interface Watcher {
-        /** A call, or the save of one, has made a turn due at this time. */
+        /** A command, or the save of one, has made a turn due at this time. */
         void dueAt(long time);
 
         /**

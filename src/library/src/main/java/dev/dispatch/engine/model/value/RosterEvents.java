@@ -5,8 +5,8 @@ import dev.dispatch.engine.model.mailbox.Reply;
 import java.util.List;
 
 /**
- * What has happened in a roster since its last answer, for the home to act on. Best effort: news are not replicated,
- * and get lost with their answer.
+ * What has happened in a roster since its last answer, for the turn loop to act on. Best effort: events are not
+ * replicated, and get lost with their answer.
  *
  * @param gaveUp the workers whose turns have used up their attempts, or have crashed too often
  * @param replies for waiting callers. With a store, the next save sends them too

@@ -47,7 +47,7 @@ public record TurnResult(
         return outcome == Outcome.GAVE_UP && Rejections.reasonOf(failure) != null;
     }
 
-    /** See {@link TurnEffects#continues}. */
+    /** Whether the attempt has gone on with the next message of its pipeline. */
     public boolean continues() {
         return effects != null && effects.continues();
     }
