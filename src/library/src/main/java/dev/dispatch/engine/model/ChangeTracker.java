@@ -2,6 +2,7 @@ package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.MailChange;
+import dev.dispatch.engine.model.memory.UnsavedMail;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.Roster;

@@ -10,6 +10,8 @@ import dev.dispatch.engine.model.mailbox.Replies;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.mailbox.UsedKeys;
+import dev.dispatch.engine.model.memory.UnsavedMail;
+import dev.dispatch.engine.model.storeless.FollowUps;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.MailSnapshot;
 import dev.dispatch.engine.model.value.Mark;
@@ -92,7 +94,7 @@ public final class RosterMail {
 
     // These stay empty with a store. Keys and follow-ups then wait in UnsavedMail, until the store has them
     private final UsedKeys keys = new UsedKeys();
-    private final FollowUpQueue followUps = new FollowUpQueue();
+    private final FollowUps followUps = new FollowUps();
 
     RosterMail(
             Roster roster,
@@ -324,7 +326,7 @@ public final class RosterMail {
         turnLoop.askForSave();
     }
 
-    public FollowUpQueue followUps() {
+    public FollowUps followUps() {
         return followUps;
     }
 

@@ -5,6 +5,7 @@ import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.mailbox.MailCount;
+import dev.dispatch.engine.model.memory.EntryCounts;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.TurnResult;

@@ -6,6 +6,7 @@ import dev.dispatch.engine.model.mailbox.Mailboxes;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.memory.UnsavedMail;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.FollowUp;

@@ -9,6 +9,7 @@ import static dev.dispatch.engine.model.WorkerLifecycle.Phase.WAITING;
 
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;

@@ -2,6 +2,8 @@ package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.mailbox.MailCount;
+import dev.dispatch.engine.model.memory.HashedTombstoneTable;
+import dev.dispatch.engine.model.storeless.MailMerge;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Answer;
 import dev.dispatch.engine.model.value.Exchange.Watcher;

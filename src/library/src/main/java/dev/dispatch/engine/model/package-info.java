@@ -1,10 +1,20 @@
 /**
- * The model of a worker, without threads, network or database. Begin with {@link WorkerRoster}, which holds the workers
- * of one partition.
+ * What a roster does with its workers, in plain Java without threads, network or database. Begin with
+ * {@link WorkerRoster}, which holds the workers of one kind and partition, and then read {@link WorkerLifecycle}, the
+ * state machine of a worker.
  *
- * <p>{@link WorkerLifecycle} is the state machine of a worker, {@link RosterMail} has the rules of messages, and
- * {@link SaveLog} knows what the store lacks. These classes change a roster, and build on the packages {@code value},
- * {@code mailbox} and {@code history}.
+ * <ul>
+ *   <li>{@link CommandHandler} and {@link OutboxHandler} execute what the application asks for.
+ *   <li>{@link ExchangeHandler} hands out due turns, and {@link RunningAttempts} ends them. {@link TurnLoopNotifier}
+ *       wakes the turn loop in between.
+ *   <li>{@link RosterMail} has the rules of messages.
+ *   <li>{@link ChangeTracker} records each change in the {@link SaveLog}, which knows what the store lacks.
+ *   <li>{@link EntryColumns} holds the workers in memory.
+ * </ul>
+ *
+ * <p>The packages below have the records ({@code value}), the containers of messages ({@code mailbox}), the histories
+ * ({@code history}), the compact data structures ({@code memory}), and what replaces a missing store
+ * ({@code storeless}).
  */
 @NullMarked
 package dev.dispatch.engine.model;

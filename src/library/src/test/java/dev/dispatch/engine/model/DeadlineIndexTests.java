@@ -2,6 +2,7 @@ package dev.dispatch.engine.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;

@@ -3,6 +3,8 @@ package dev.dispatch.engine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.memory.PackedEntries;
+import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.cluster.protocol;
 
 import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.engine.model.FollowUpQueue;
 import dev.dispatch.engine.model.RosterMail;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.storeless.FollowUps;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow;
@@ -58,7 +58,7 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
         @Override
         public Batches run(Roster roster) {
             RosterMail mail = ((WorkerRoster) roster).mail();
-            FollowUpQueue queue = mail.followUps();
+            FollowUps queue = mail.followUps();
             return new Batches(
                     queue.firstOfEachTarget(Batch.MAX_SIZE)
                             .map(first -> Batch.startOf(first, queue.endsTargetOf(first.get(0))))
@@ -116,7 +116,7 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
             int done = 0;
             for (FollowUp followUp : followUps) {
                 // After the receipt is forgotten, the processed command still stops a late copy
-                FollowUpQueue target = roster.mail().followUps();
+                FollowUps target = roster.mail().followUps();
                 boolean isNew = !target.hasReceipt(followUp)
                         && roster.processedCommands().answerTo(followUp.id()) == null;
                 if (isNew && !tryOn(roster, followUp)) {

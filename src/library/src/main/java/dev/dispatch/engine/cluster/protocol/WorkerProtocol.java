@@ -3,7 +3,6 @@ package dev.dispatch.engine.cluster.protocol;
 import static dev.dispatch.grid.member.RecordCodec.recordType;
 
 import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.engine.model.UnsavedMail;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.WorkerRosterSnapshot;
 import dev.dispatch.engine.model.history.FailureGroup;
@@ -16,6 +15,7 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.memory.UnsavedMail;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.Exchange;

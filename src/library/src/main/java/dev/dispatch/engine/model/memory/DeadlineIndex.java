@@ -1,4 +1,4 @@
-package dev.dispatch.engine.model;
+package dev.dispatch.engine.model.memory;
 
 import java.util.BitSet;
 import java.util.function.IntToLongFunction;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.model;
+package dev.dispatch.engine.model.storeless;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.MailChange;
@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  * come from the side whose state has won. A message that waits only on the losing side may already be part of that
  * state. So it becomes a dead letter, and an operator decides.
  */
-final class MailMerge {
+public final class MailMerge {
 
     private static final String LOST =
             "The other side of a network split has changed the worker, and may have handled this message";
@@ -48,11 +48,11 @@ final class MailMerge {
     private long lastPosition;
 
     /** {@code merged} already has the workers of both sides. */
-    MailMerge(Roster merged) {
+    public MailMerge(Roster merged) {
         this.merged = merged;
     }
 
-    void add(Roster side, MailSnapshot mail) {
+    public void add(Roster side, MailSnapshot mail) {
         Predicate<MailChange> hasWon = change -> hasWon(side, change.name());
         for (Envelope envelope : mail.messages()) {
             Envelope kept =
@@ -81,7 +81,7 @@ final class MailMerge {
                                 == WorkerEntry.of(winner).revision());
     }
 
-    MailSnapshot result() {
+    public MailSnapshot result() {
         List<Envelope> ordered = messages.values().stream()
                 .sorted(Comparator.comparing((Envelope each) -> !isRunning(each))
                         .thenComparingLong(Envelope::position)

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.model;
+package dev.dispatch.engine.model.memory;
 
 import dev.dispatch.grid.roster.PackedTable;
 import dev.dispatch.grid.roster.PackedTable.Row;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * a name that collides with an existing one takes some 10^17 tries. Finding two new names that collide takes 10^12, and
  * endangers only these two workers.
  */
-final class HashedTombstoneTable implements TombstoneTable {
+public final class HashedTombstoneTable implements TombstoneTable {
     /**
      * Bounds the memory: 53 rosters x 256 buckets x 256 x 18 bytes = 63 MB per replica. Of the latest 32,768 ends, a
      * bucket gets 128 on average, and too many with a chance below 10^-20. Ends of one minute count as equally late.
@@ -53,7 +53,7 @@ final class HashedTombstoneTable implements TombstoneTable {
         }
     }
 
-    HashedTombstoneTable(Tombstone.Cause cause) {
+    public HashedTombstoneTable(Tombstone.Cause cause) {
         this.cause = cause;
     }
 

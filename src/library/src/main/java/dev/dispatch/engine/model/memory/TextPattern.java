@@ -1,4 +1,4 @@
-package dev.dispatch.engine.model;
+package dev.dispatch.engine.model.memory;
 
 import java.nio.charset.StandardCharsets;
 
@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
  * Finds a text in UTF-8 by the shift-and algorithm, which is several times as fast as a comparison at each position.
  * Ignores only the case of ASCII letters, so that replicas agree even if their JDKs have different Unicode versions.
  */
-final class TextPattern {
+public final class TextPattern {
     private final byte[] text;
 
     /** The algorithm finds so many bytes of the text. The rest is compared. */
@@ -16,7 +16,7 @@ final class TextPattern {
     private final long[] positions = new long[1 << Byte.SIZE];
 
     /** The text must not be empty. */
-    TextPattern(String wanted) {
+    public TextPattern(String wanted) {
         text = wanted.getBytes(StandardCharsets.UTF_8);
         prefixLength = Math.min(text.length, Long.SIZE);
         for (int index = 0; index < prefixLength; index++) {
@@ -25,7 +25,7 @@ final class TextPattern {
         System.arraycopy(positions, 'a', positions, 'A', 'z' - 'a' + 1);
     }
 
-    boolean occursIn(byte[] utf8) {
+    public boolean occursIn(byte[] utf8) {
         long wholePrefix = 1L << (prefixLength - 1);
         long matched = 0; // bit n says that the last n + 1 bytes equal the start of the text
         int end = utf8.length - (text.length - prefixLength);

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.model;
+package dev.dispatch.engine.model.memory;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.MailChange;
@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain MailChange changes of mail} that the store lacks. Part of the {@link SaveLog}. Numbers are those of
+ * The {@linkplain MailChange changes of mail} that the store lacks. Part of the {@code SaveLog}. Numbers are those of
  * marks.
  */
 public final class UnsavedMail {
@@ -56,15 +56,13 @@ public final class UnsavedMail {
 
     private long followUpBytes;
 
-    UnsavedMail() {}
-
-    void addArrival(Envelope envelope, long number, boolean isAwaited) {
+    public void addArrival(Envelope envelope, long number, boolean isAwaited) {
         // If the message has been here before, the store may still have its row, which a removal must delete
         long arrival = changes.containsKey(envelope.identity()) ? 0 : number;
         changes.put(envelope.identity(), new Change(envelope, number, arrival, isAwaited));
     }
 
-    void add(MailChange item, long number, long lastCheckpoint) {
+    public void add(MailChange item, long number, long lastCheckpoint) {
         Change before = changes.get(item.identity());
         if (before == null) {
             changes.put(item.identity(), new Change(item, number, 0, false));
@@ -85,21 +83,20 @@ public final class UnsavedMail {
     }
 
     /** Whether a worker has unsaved follow-ups while the saves are behind. Its next turn would only add to them. */
-    boolean isBehindWith(String name) {
+    public boolean isBehindWith(String name) {
         return followUpBytes > MAX_FOLLOW_UP_BYTES && senders.contains(name);
     }
 
-    @Nullable
-    Change find(Object identity) {
+    public @Nullable Change find(Object identity) {
         return changes.get(identity);
     }
 
-    void forget(MailChange item) {
+    public void forget(MailChange item) {
         changes.remove(item.identity());
     }
 
     /** Notes which workers have mail that a checkpoint leaves out. */
-    void omit(long checkpoint, Predicate<String> isRejected) {
+    public void omit(long checkpoint, Predicate<String> isRejected) {
         changes.values().stream()
                 .map(change -> change.item().name())
                 .filter(isRejected)
@@ -107,7 +104,7 @@ public final class UnsavedMail {
                 .forEach(name -> omissions.add(new Omission(checkpoint, name)));
     }
 
-    Set<String> omittedFrom(long checkpoint) {
+    public Set<String> omittedFrom(long checkpoint) {
         return omissions.isEmpty()
                 ? Set.of()
                 : omissions.stream()
@@ -117,7 +114,7 @@ public final class UnsavedMail {
     }
 
     /** The changes of one type, in their order. */
-    <T extends MailChange> List<T> select(Class<T> type, Set<String> omitted) {
+    public <T extends MailChange> List<T> select(Class<T> type, Set<String> omitted) {
         if (changes.isEmpty()) {
             return List.of();
         }
@@ -132,7 +129,7 @@ public final class UnsavedMail {
     }
 
     /** Removes the changes that this checkpoint has had. The bodies of its dead letters leave the heap. */
-    void removeSaved(long checkpoint, Mailboxes mailboxes) {
+    public void removeSaved(long checkpoint, Mailboxes mailboxes) {
         Set<String> omitted = omittedFrom(checkpoint);
         omissions.removeIf(omission -> omission.checkpoint() <= checkpoint);
         Collection<Change> all = changes.values();
@@ -149,15 +146,15 @@ public final class UnsavedMail {
         }
     }
 
-    Collection<Change> changes() {
+    public Collection<Change> changes() {
         return changes.values();
     }
 
-    List<Omission> omissions() {
+    public List<Omission> omissions() {
         return List.copyOf(omissions);
     }
 
-    void restore(List<Change> unsaved, List<Omission> omitted) {
+    public void restore(List<Change> unsaved, List<Omission> omitted) {
         unsaved.forEach(change -> changes.put(change.item().identity(), change));
         unsaved.forEach(change -> count(change.item()));
         omissions.addAll(omitted);

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.model;
+package dev.dispatch.engine.model.memory;
 
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * An array of {@link WorkerEntry} that needs little heap. Most workers only sleep until their next turn. Such a worker
  * is packed into a {@linkplain RowCodec row}, and has no entry object.
  */
-final class PackedEntries {
+public final class PackedEntries {
     private static final int CACHED_TEMPLATES = 16;
 
     /**
@@ -41,12 +41,12 @@ final class PackedEntries {
     private final EntryCounts counts = new EntryCounts();
     private int earlierLines;
 
-    WorkerEntry get(int slot) {
+    public WorkerEntry get(int slot) {
         WorkerEntry entry = getIfUnpacked(slot);
         return entry != null ? entry : RowCodec.unpack(row(slot), (byte[]) objects[slot], templates[slot]);
     }
 
-    void set(int slot, WorkerEntry entry) {
+    public void set(int slot, WorkerEntry entry) {
         removeFromCounts(slot);
         boolean isPacked = RowCodec.isPackable(entry);
         if (entry.attempt() == null) {
@@ -60,8 +60,7 @@ final class PackedEntries {
         }
     }
 
-    @Nullable
-    WorkerEntry getIfUnpacked(int slot) {
+    public @Nullable WorkerEntry getIfUnpacked(int slot) {
         return unpacked.get(slot) ? (WorkerEntry) objects[slot] : null;
     }
 
@@ -69,21 +68,21 @@ final class PackedEntries {
         return Objects.requireNonNull(rows[slot]);
     }
 
-    long version(int slot) {
+    public long version(int slot) {
         WorkerEntry entry = getIfUnpacked(slot);
         return entry != null ? entry.version() : RowCodec.version(row(slot));
     }
 
     /** The number of lines in all histories, without the latest line of each. */
-    int earlierLines() {
+    public int earlierLines() {
         return earlierLines;
     }
 
-    EntryCounts counts() {
+    public EntryCounts counts() {
         return counts;
     }
 
-    void clear(int slot) {
+    public void clear(int slot) {
         removeFromCounts(slot);
         rows[slot] = null;
         objects[slot] = null;
@@ -91,7 +90,7 @@ final class PackedEntries {
         setTemplate(slot, null);
     }
 
-    void resize(int capacity) {
+    public void resize(int capacity) {
         templates = Arrays.copyOf(templates, capacity);
         rows = Arrays.copyOf(rows, capacity);
         objects = Arrays.copyOf(objects, capacity);

@@ -1,13 +1,13 @@
-package dev.dispatch.engine.model;
+package dev.dispatch.engine.model.memory;
 
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.LargeArrays;
 import org.jspecify.annotations.Nullable;
 
 /** Running totals over the entries of a roster, so that metrics and the heap budget need no scan. */
-final class EntryCounts {
+public final class EntryCounts {
 
-    final LargeArrays largeStates = new LargeArrays();
+    public final LargeArrays largeStates = new LargeArrays();
 
     private int failing;
     private int paused;
@@ -42,29 +42,29 @@ final class EntryCounts {
         }
     }
 
-    int failing() {
+    public int failing() {
         return failing;
     }
 
-    int paused() {
+    public int paused() {
         return paused;
     }
 
-    int gaveUp() {
+    public int gaveUp() {
         return gaveUp;
     }
 
-    int pausedByCrashes() {
+    public int pausedByCrashes() {
         return pausedByCrashes;
     }
 
     /** The workers that have a last failure, even if they have recovered. */
-    int withFailure() {
+    public int withFailure() {
         return withFailure;
     }
 
     /** The length of all states and all messages of failures. */
-    long contentBytes() {
+    public long contentBytes() {
         return contentBytes;
     }
 }

@@ -1,8 +1,9 @@
-package dev.dispatch.engine.model;
+package dev.dispatch.engine.model.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.ArrayList;
 import java.util.List;

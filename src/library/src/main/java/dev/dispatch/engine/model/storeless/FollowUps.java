@@ -1,4 +1,4 @@
-package dev.dispatch.engine.model;
+package dev.dispatch.engine.model.storeless;
 
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.mailbox.UsedKeys;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *       longer than a roster remembers them.
  * </ul>
  */
-public final class FollowUpQueue {
+public final class FollowUps {
 
     /** The turn loop hears of old follow-ups at this interval, because an answer can get lost. */
     private static final long REMINDER_MILLIS = 1_000;
@@ -53,7 +53,7 @@ public final class FollowUpQueue {
 
     // At the source
 
-    void add(FollowUp followUp) {
+    public void add(FollowUp followUp) {
         if (byId.putIfAbsent(followUp.id(), followUp) == null) {
             byTarget.computeIfAbsent(Target.of(followUp), target -> new ArrayDeque<>(2))
                     .add(followUp);
@@ -102,14 +102,14 @@ public final class FollowUpQueue {
     }
 
     /** Whether the answer to an exchange at this time should tell the turn loop of follow-ups. */
-    boolean report(long now) {
+    public boolean report(long now) {
         boolean isDue =
                 !byId.isEmpty() && (now >= reportAt || now + REMINDER_MILLIS < reportAt); // the clock may step back
         reportAt = isDue ? now + REMINDER_MILLIS : reportAt;
         return isDue;
     }
 
-    long nextReportAt() {
+    public long nextReportAt() {
         return byId.isEmpty() ? Roster.NEVER : Math.max(0, reportAt);
     }
 
@@ -128,7 +128,7 @@ public final class FollowUpQueue {
     }
 
     /** All receipts, for their expiry and for a copy of the roster. */
-    UsedKeys receipts() {
+    public UsedKeys receipts() {
         return receipts;
     }
 }

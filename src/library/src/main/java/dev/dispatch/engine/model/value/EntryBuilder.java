@@ -1,39 +1,33 @@
-package dev.dispatch.engine.model;
+package dev.dispatch.engine.model.value;
 
 import dev.dispatch.engine.model.history.History;
-import dev.dispatch.engine.model.value.ManualRuns;
-import dev.dispatch.engine.model.value.TurnHolds;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry.Failure;
 import org.jspecify.annotations.Nullable;
 
 /** A mutable copy of a {@link WorkerEntry}, so that a transition names only the fields that it changes. */
-final class EntryBuilder {
-    byte[] state;
-    long version;
-    long lastDueAt;
-    int tookMillis;
-    TurnHolds holds;
-    ManualRuns runs;
-    boolean paused;
-    int crashes;
+public final class EntryBuilder {
+    public byte[] state;
+    public long version;
+    public long lastDueAt;
+    public int tookMillis;
+    public TurnHolds holds;
+    public ManualRuns runs;
+    public boolean paused;
+    public int crashes;
 
-    @Nullable
-    Failure failure;
+    public @Nullable Failure failure;
 
-    @Nullable
-    Attempt attempt;
+    public @Nullable Attempt attempt;
 
-    long schedule;
-    long plannedAt;
-    int edit;
+    public long schedule;
+    public long plannedAt;
+    public int edit;
 
-    @Nullable
-    History history;
+    public @Nullable History history;
 
-    EntryBuilder(WorkerEntry entry) {
+    public EntryBuilder(WorkerEntry entry) {
         state = entry.state();
         version = entry.version();
         lastDueAt = entry.lastDueAt();
@@ -51,12 +45,12 @@ final class EntryBuilder {
     }
 
     /** Records the schedule that a deadline comes from. The time of the deadline is not part of the entry. */
-    void setSchedule(Deadline deadline) {
+    public void setSchedule(Deadline deadline) {
         schedule = deadline.schedule();
         plannedAt = deadline.plannedAt();
     }
 
-    WorkerEntry build() {
+    public WorkerEntry build() {
         return new WorkerEntry(
                 state,
                 version,

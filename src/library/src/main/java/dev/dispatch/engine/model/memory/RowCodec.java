@@ -1,4 +1,4 @@
-package dev.dispatch.engine.model;
+package dev.dispatch.engine.model.memory;
 
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.value.ManualRuns;
