@@ -53,7 +53,7 @@ final class EditedJson {
         }
         for (String value : report.readAsDefaults()) {
             if (!mentions(former, value)) {
-                return "this version does not know the value %s".formatted(RoundTripDifference.shorten(value));
+                return "this version does not know the value %s".formatted(ReadReport.shorten(value));
             }
         }
         return findLoss("", written, STRICT.readTree(kept), List.of(former), report);

@@ -25,6 +25,7 @@ import tools.jackson.databind.introspect.AnnotationIntrospectorPair;
 import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.ValueSerializerModifier;
 
 /**
  * Derives a mapper that loses nothing from the application's mapper. It still reads whatever that mapper has written.
@@ -39,11 +40,13 @@ final class ExactMapper {
      * With {@code readsDefaults}, the mapper reads an unknown constant or a null primitive as a default, if the
      * application has asked for that. This suits a state, which keeps the stored value. A message is handled only once,
      * so it waits.
+     *
+     * @param fields sees the properties of each class that the mapper writes
      */
     static ObjectMapper from(
             ObjectMapper application,
             JavaType state,
-            ComparedFields fields,
+            ValueSerializerModifier fields,
             FieldNameInspector names,
             boolean readsDefaults) {
         MapperBuilder<?, ?> mapper = application.rebuild();

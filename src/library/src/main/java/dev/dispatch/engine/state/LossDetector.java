@@ -170,7 +170,7 @@ final class LossDetector extends ValueDeserializerModifier {
         }
         ReadReport.current()
                 .addLoss(
-                        type.getSimpleName() + " cannot hold " + RoundTripDifference.shorten(value) + explanation,
+                        type.getSimpleName() + " cannot hold " + ReadReport.shorten(value) + explanation,
                         place == null ? "" : place.currentName() + ": ");
     }
 

@@ -1,6 +1,9 @@
 package dev.dispatch.engine.state;
 
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.dispatch.engine.state.StateCodec.Decoded;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.JavaType;
@@ -23,12 +27,16 @@ import tools.jackson.databind.json.JsonMapper;
  * beside the JSON. Thread-safe.
  */
 public final class MessageCodec {
+    private static final Pattern NAME = Pattern.compile("[^\\p{Cc}\\p{Cs}]{1,200}");
+
     private final Map<Class<?>, String> names = new HashMap<>();
     private final List<JavaType> types = new ArrayList<>();
     private final Map<String, StateCodec<Object>> codecs = new TreeMap<>();
 
     private MessageCodec(JsonMapper mapper, JavaType root) {
-        MessageTypes.byName(root.getRawClass()).forEach((name, type) -> {
+        Map<String, Class<?>> byName = new TreeMap<>();
+        collectByName(root.getRawClass(), byName);
+        byName.forEach((name, type) -> {
             // Only a generic class needs the type arguments of the root
             JavaType resolved = type.getTypeParameters().length == 0
                     ? mapper.constructType(type)
@@ -140,5 +148,56 @@ public final class MessageCodec {
                             .formatted(type));
         }
         return codec;
+    }
+
+    // The classes of the messages, and their names
+
+    /** Adds the concrete classes of a hierarchy. Throws an {@link IllegalArgumentException} with the remedy. */
+    private static void collectByName(Class<?> type, Map<String, Class<?>> found) {
+        List<Class<?>> subtypes = type.isEnum() ? List.of() : subtypesOf(type);
+        if (type.isEnum() || !Modifier.isAbstract(type.getModifiers())) {
+            addByName(type, found);
+        } else if (subtypes.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "The message type %s is not sealed, so its classes are unknown. Use a record, or a sealed interface of records"
+                            .formatted(type.getName()));
+        }
+        subtypes.forEach(subtype -> collectByName(subtype, found));
+    }
+
+    private static List<Class<?>> subtypesOf(Class<?> type) {
+        if (type.isSealed()) {
+            return List.of(type.getPermittedSubclasses());
+        }
+        List<Class<?>> subtypes = new ArrayList<>();
+        JsonSubTypes listed = type.getDeclaredAnnotation(JsonSubTypes.class);
+        if (listed != null) {
+            for (JsonSubTypes.Type subtype : listed.value()) {
+                if (subtype.value() != type && type.isAssignableFrom(subtype.value())) {
+                    subtypes.add(subtype.value());
+                }
+            }
+        }
+        return subtypes;
+    }
+
+    /**
+     * The name is stored. So it is the simple name of the class, which survives a move to another package. A renamed
+     * class keeps its old name by {@link JsonTypeName}.
+     */
+    private static void addByName(Class<?> type, Map<String, Class<?>> found) {
+        JsonTypeName given = type.getDeclaredAnnotation(JsonTypeName.class);
+        String name = given == null || given.value().isEmpty() ? type.getSimpleName() : given.value();
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "The message type %s needs a name of 1 to 200 printable characters. Set one with @JsonTypeName"
+                            .formatted(type.getName()));
+        }
+        Class<?> other = found.putIfAbsent(name, type);
+        if (other != null && other != type) {
+            throw new IllegalArgumentException(
+                    "The message types %s and %s are both named %s. Rename the newer one, or give it another name with @JsonTypeName"
+                            .formatted(other.getName(), type.getName(), name));
+        }
     }
 }

@@ -22,6 +22,8 @@ final class ReadReport {
     /** An attribute of Jackson's context would cost a copy of the reader and of its configuration for each read. */
     private static final ThreadLocal<@Nullable ReadReport> CURRENT = new ThreadLocal<>();
 
+    private static final int LONGEST_TEXT = 80;
+
     // Most reads find nothing, and allocate no collection
     private Set<String> unknown = Set.of();
     private Map<String, Set<String>> namesByAlias = Map.of();
@@ -140,6 +142,14 @@ final class ReadReport {
 
     boolean needsNameCheck() {
         return hasUnknown() || namingMismatch != null;
+    }
+
+    /** Abbreviates a text for a message, and drops the dot before the first field of a path. */
+    static String shorten(String text) {
+        String shown = text.startsWith(".") ? text.substring(1) : text;
+        return shown.codePointCount(0, shown.length()) <= LONGEST_TEXT
+                ? shown
+                : shown.substring(0, shown.offsetByCodePoints(0, LONGEST_TEXT)) + "...";
     }
 
     /** Notes the fields that no deserializer consumes. */

@@ -1,8 +1,10 @@
 package dev.dispatch.engine.state;
 
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -10,8 +12,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.InvalidFormatException;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.exc.ValueInstantiationException;
 
 /**
  * Says what to change in a class that Jackson cannot keep. The warnings at the start and the refusals of values give
@@ -19,6 +25,8 @@ import tools.jackson.databind.exc.InvalidDefinitionException;
  */
 final class Remedies {
     private static final Pattern FLAG = Pattern.compile("is\\p{Lu}.*");
+
+    private static final String JACKSON_2 = "com.fasterxml.jackson.databind.";
 
     private static final String KOTLIN_MODULE = "Add tools.jackson.module:jackson-module-kotlin to the mapper";
     private static final String LOMBOK_CONFIG =
@@ -50,7 +58,7 @@ final class Remedies {
         if (isForeign(type)) {
             return forForeign(type);
         }
-        for (Class<?> annotation : Jackson2.ignored(Stream.of(type.getAnnotations()))) {
+        for (Class<?> annotation : ignoredAnnotations(Stream.of(type.getAnnotations()))) {
             if (annotation.getSimpleName().equals("JsonDeserialize")) {
                 return forAnnotation(annotation, name, true);
             }
@@ -75,14 +83,14 @@ final class Remedies {
 
     /** Whether the class belongs to a library that Jackson 3 does not know by itself. */
     static boolean isForeign(Class<?> type) {
-        return Jackson2.owns(type) || type.getName().startsWith("kotlin.");
+        return isOfJackson2(type) || type.getName().startsWith("kotlin.");
     }
 
     private String forForeign(Class<?> type) {
         String name = type.getName();
-        if (Jackson2.owns(type)) {
+        if (isOfJackson2(type)) {
             return "%s belongs to Jackson 2, but Dispatch uses Jackson 3. Declare the field as %s"
-                    .formatted(type.getSimpleName(), Jackson2.successorOf(type));
+                    .formatted(type.getSimpleName(), successorOf(type));
         }
         if (name.equals("kotlin.time.Duration")) {
             return "Use java.time.Duration, or enable KotlinFeature.UseJavaDurationConversion in the KotlinModule";
@@ -101,7 +109,7 @@ final class Remedies {
     }
 
     /** For a class that Jackson can create, but not from the JSON that it has written. */
-    String forMismatch(Class<?> type, RuntimeException failure) {
+    private String forMismatch(Class<?> type, RuntimeException failure) {
         if (lacksKotlinModule(type)) {
             return KOTLIN_MODULE;
         }
@@ -167,7 +175,7 @@ final class Remedies {
                 .formatted(
                         annotation.getSimpleName(),
                         place,
-                        Jackson2.successorOf(annotation),
+                        successorOf(annotation),
                         mayBeLombok ? ". With @Jacksonized, " + LOMBOK_CONFIG : "");
     }
 
@@ -187,5 +195,71 @@ final class Remedies {
 
     private static boolean lacksParameterNames(Constructor<?> constructor) {
         return Stream.of(constructor.getParameters()).anyMatch(parameter -> !parameter.isNamePresent());
+    }
+
+    // Jackson 2, which shares only com.fasterxml.jackson.annotation with Jackson 3, is recognized by its class names
+
+    static boolean isOfJackson2(Class<?> type) {
+        return type.getName().startsWith(JACKSON_2);
+    }
+
+    /** The name of the same class in Jackson 3. */
+    private static String successorOf(Class<?> type) {
+        return type.getName().replace(JACKSON_2, "tools.jackson.databind.").replace(".TextNode", ".StringNode");
+    }
+
+    /** The annotations of Jackson 2 whose successors are not among these annotations. */
+    static List<Class<?>> ignoredAnnotations(Stream<Annotation> annotations) {
+        List<Class<?>> all =
+                annotations.<Class<?>>map(Annotation::annotationType).toList();
+        List<String> names = all.stream().map(Class::getName).toList();
+        return all.stream()
+                .filter(type -> isOfJackson2(type) && !names.contains(successorOf(type)))
+                .toList();
+    }
+
+    // Failures of Jackson
+
+    /** Says why the JSON that the codec has just written cannot be read back, and what to change. */
+    String reasonAndRemedy(RuntimeException failure) {
+        if (failure instanceof InvalidDefinitionException e && e.getType() != null) {
+            String remedy = forDefinition(e);
+            return e.getType().isAbstract() ? path(e) + remedy : reason(e) + ". " + remedy;
+        }
+        return reason(failure) + ". " + forMismatch(targetOf(failure), failure);
+    }
+
+    /** What to add to the reason why a stored value cannot be read. Empty unless the value is an enum constant. */
+    static String forConstant(RuntimeException failure) {
+        Class<?> target = targetOf(failure);
+        if (target.isEnum() && failure instanceof ValueInstantiationException) {
+            return ". Let the @JsonCreator of %s accept the stored text".formatted(target.getSimpleName());
+        }
+        return target.isEnum() && failure instanceof InvalidFormatException
+                ? ". If the constant was removed, or its name or label has changed, add the stored text to a constant with @JsonAlias"
+                : "";
+    }
+
+    /** The class that Jackson has failed to read, or {@code Object} if the failure does not say. */
+    private static Class<?> targetOf(RuntimeException failure) {
+        if (failure instanceof ValueInstantiationException creation) {
+            return creation.getType().getRawClass();
+        }
+        return failure instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null
+                ? mismatch.getTargetType()
+                : Object.class;
+    }
+
+    /** The message of a failure, after the path of its field. */
+    static String reason(RuntimeException failure) {
+        return failure instanceof JacksonException e ? path(e) + e.getOriginalMessage() : failure.toString();
+    }
+
+    private static String path(JacksonException failure) {
+        StringBuilder path = new StringBuilder();
+        for (JacksonException.Reference step : failure.getPath()) {
+            path.append(step.getPropertyName() != null ? "." + step.getPropertyName() : "[" + step.getIndex() + "]");
+        }
+        return path.isEmpty() ? "" : ReadReport.shorten(path.toString()) + ": ";
     }
 }

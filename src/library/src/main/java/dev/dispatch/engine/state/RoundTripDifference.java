@@ -21,7 +21,6 @@ record RoundTripDifference(
         @Nullable Field field,
         @Nullable Object value,
         @Nullable Object copy) {
-    private static final int LONGEST_TEXT = 80;
 
     RoundTripDifference(@Nullable Object value, @Nullable Object copy) {
         this("", null, value, copy);
@@ -32,20 +31,12 @@ record RoundTripDifference(
     }
 
     RoundTripDifference at(@Nullable Object key) {
-        return new RoundTripDifference("[" + shorten(String.valueOf(key)) + "]" + path, field, value, copy);
+        return new RoundTripDifference("[" + ReadReport.shorten(String.valueOf(key)) + "]" + path, field, value, copy);
     }
 
     String describe(Remedies remedies) {
         return "%s would come back as %s instead of %s. %s"
-                .formatted(path.isEmpty() ? "it" : shorten(path), show(copy), show(value), remedy(remedies));
-    }
-
-    /** Abbreviates a text for a message, and drops the dot before the first field of a path. */
-    static String shorten(String text) {
-        String shown = text.startsWith(".") ? text.substring(1) : text;
-        return shown.codePointCount(0, shown.length()) <= LONGEST_TEXT
-                ? shown
-                : shown.substring(0, shown.offsetByCodePoints(0, LONGEST_TEXT)) + "...";
+                .formatted(path.isEmpty() ? "it" : ReadReport.shorten(path), show(copy), show(value), remedy(remedies));
     }
 
     private String remedy(Remedies remedies) {
@@ -69,7 +60,7 @@ record RoundTripDifference(
         }
         String type = value.getClass().getSimpleName();
         if (value instanceof SortedSet || value instanceof SortedMap || size(value) < 0) {
-            return "%s (%s)".formatted(shorten(value.toString()), type);
+            return "%s (%s)".formatted(ReadReport.shorten(value.toString()), type);
         }
         return "%s of size %d"
                 .formatted(

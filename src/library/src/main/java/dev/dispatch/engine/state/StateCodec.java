@@ -17,10 +17,6 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationFeature;
-import tools.jackson.databind.exc.InvalidDefinitionException;
-import tools.jackson.databind.exc.InvalidFormatException;
-import tools.jackson.databind.exc.MismatchedInputException;
-import tools.jackson.databind.exc.ValueInstantiationException;
 
 /**
  * Writes the states of a kind as JSON. A state comes back equal, or writing it fails. A stored value is read exactly,
@@ -92,7 +88,8 @@ public final class StateCodec<S> {
     }
 
     /**
-     * Throws an {@link IllegalStateException} if the JSON does not fit the type, or spells its fields in another way.
+     * Reads a stored state. Throws an {@link IllegalStateException} if the JSON does not fit the type, or spells its
+     * fields in another way.
      */
     public Decoded<S> read(byte[] json) {
         ReadReport report = new ReadReport();
@@ -102,7 +99,8 @@ public final class StateCodec<S> {
         } catch (RuntimeException e) {
             String namingMismatch = namingMismatch(json);
             throw new IllegalStateException(
-                    namingMismatch != null ? namingMismatch : cannotRead(reason(e) + remedyForConstant(e)), e);
+                    namingMismatch != null ? namingMismatch : cannotRead(Remedies.reason(e) + Remedies.forConstant(e)),
+                    e);
         }
         String namingMismatch = report.needsNameCheck() ? namingMismatch(json) : null;
         if (namingMismatch != null) {
@@ -113,6 +111,72 @@ public final class StateCodec<S> {
             throw new IllegalStateException(cannotRead(loss));
         }
         return new Decoded<>(state, json, report);
+    }
+
+    private S parse(ObjectReader reader, byte[] json, ReadReport report) {
+        try (JsonParser parser = ExactDecimals.parser(JsonBuffers.parser(reader, json))) {
+            return report.during(() -> reader.readValue(parser));
+        }
+    }
+
+    /** Writes a state. Throws an {@link IllegalArgumentException} if it would not come back as it is. */
+    public byte[] write(S state) {
+        return writeChecked(state, null);
+    }
+
+    /** Writes a new state, and carries over the unknown fields of the state {@code before}. */
+    public byte[] write(S state, Decoded<S> before) {
+        return writeChecked(state, before.report.hasUnknown() || before.report.hasDefaults() ? before : null);
+    }
+
+    private byte[] writeChecked(S state, @Nullable Decoded<S> before) {
+        try {
+            return writeChecked(exactWriter, state, before);
+        } catch (IllegalArgumentException refusal) {
+            // A deserializer or setter of the application may accept only what the application's mapper writes
+            try {
+                return writeChecked(applicationWriter.obtain(), state, before);
+            } catch (IllegalArgumentException e) {
+                refusal.addSuppressed(e);
+                throw refusal;
+            }
+        }
+    }
+
+    /** Writes the JSON, reads it back, and compares that copy with the state. */
+    private byte[] writeChecked(ObjectWriter writer, S state, @Nullable Decoded<S> before) {
+        byte[] json;
+        try {
+            json = before == null ? JsonBuffers.write(writer, state) : carryOver(writer, state, before);
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(
+                    cannotKeep("it cannot be written: %s. Mend that field or getter, or mark it with @JsonIgnore"
+                            .formatted(Remedies.reason(e))),
+                    e);
+        }
+        RoundTripDifference difference;
+        try {
+            difference = comparison.between(state, parse(reader, json, new ReadReport()));
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(cannotKeep("it cannot be read back: " + remedies.reasonAndRemedy(e)), e);
+        }
+        if (difference != null) {
+            throw new IllegalArgumentException(cannotKeep(difference.describe(remedies)));
+        }
+        return json;
+    }
+
+    /**
+     * Whether the JSON has this state, perhaps with the elements of a set in another order. False if it cannot be read.
+     */
+    public boolean isEqual(S state, byte[] json) {
+        try {
+            S other = read(json).state();
+            // Both ways, as a comparison allows a copy to have a coarser time
+            return comparison.between(state, other) == null && comparison.between(other, state) == null;
+        } catch (IllegalStateException unreadable) {
+            return false;
+        }
     }
 
     /**
@@ -134,6 +198,47 @@ public final class StateCodec<S> {
         return edited;
     }
 
+    // JSON that another version of the application has written
+
+    private byte[] carryOver(ObjectWriter writer, S state, Decoded<S> before) {
+        UnknownFields unknown = new UnknownFields(writer, before.report);
+        // The turn may have changed the former state in place, so that state is read again
+        byte[] json = unknown.carryOver(before.json, parse(reader, before.json, new ReadReport()), state);
+        if (unknown.lost() != null && !hasWarned.getAndSet(true)) {
+            log.warn(
+                    "Cannot tell whether an element in {} was changed or removed, so it loses '{}', which this version does not know."
+                            + " Give the elements a unique field 'id', or name a removed field in @JsonIgnoreProperties",
+                    type.getSimpleName(),
+                    unknown.lost());
+        }
+        return json;
+    }
+
+    /**
+     * Returns the names of the fields that the JSON had, at any depth, and that only another version of the application
+     * knows.
+     */
+    List<String> unknownFields(Decoded<S> decoded) {
+        if (!decoded.report.hasUnknown()) {
+            return List.of();
+        }
+        Set<String> own = reportOfOwnJson(decoded.state).unknown();
+        return decoded.report.unknown().stream()
+                .filter(field -> !own.contains(field))
+                .toList();
+    }
+
+    /** Reports what only seems to come from another version, because the serializers of this version write it, too. */
+    private ReadReport reportOfOwnJson(S state) {
+        ReadReport report = new ReadReport();
+        try {
+            var unused = parse(reader, write(state), report);
+        } catch (IllegalArgumentException | JacksonException e) {
+            // This version cannot have written the state, so the caller reports all that it has found
+        }
+        return report;
+    }
+
     /**
      * Returns the line with which {@link #read} refuses a state of another naming strategy, or null for any other JSON.
      */
@@ -153,53 +258,7 @@ public final class StateCodec<S> {
         return report;
     }
 
-    /** Reports what only seems to come from another version, because the serializers of this version write it, too. */
-    private ReadReport reportOfOwnJson(S state) {
-        ReadReport report = new ReadReport();
-        try {
-            var unused = parse(reader, write(state), report);
-        } catch (IllegalArgumentException | JacksonException e) {
-            // This version cannot have written the state, so the caller reports all that it has found
-        }
-        return report;
-    }
-
-    /**
-     * Returns the names of the fields that the JSON had, at any depth, and that only another version of the application
-     * knows.
-     */
-    List<String> unknownFields(Decoded<S> decoded) {
-        if (!decoded.report.hasUnknown()) {
-            return List.of();
-        }
-        Set<String> own = reportOfOwnJson(decoded.state).unknown();
-        return decoded.report.unknown().stream()
-                .filter(field -> !own.contains(field))
-                .toList();
-    }
-
-    /**
-     * Whether the JSON has this state, perhaps with the elements of a set in another order. False if it cannot be read.
-     */
-    public boolean isEqual(S state, byte[] json) {
-        try {
-            S other = read(json).state();
-            // Both ways, as a comparison allows a copy to have a coarser time
-            return comparison.between(state, other) == null && comparison.between(other, state) == null;
-        } catch (IllegalStateException unreadable) {
-            return false;
-        }
-    }
-
-    /** Throws an {@link IllegalArgumentException} if the state would not come back as it is. */
-    public byte[] write(S state) {
-        return writeChecked(state, null);
-    }
-
-    /** Writes a new state, and carries over the unknown fields of the state {@code before}. */
-    public byte[] write(S state, Decoded<S> before) {
-        return writeChecked(state, before.report.hasUnknown() || before.report.hasDefaults() ? before : null);
-    }
+    // Messages
 
     /** Writes a message without what only its getters compute, unless it then would not come back as it is. */
     byte[] writeWithoutComputed(S message) {
@@ -228,61 +287,7 @@ public final class StateCodec<S> {
         }
     }
 
-    private byte[] writeChecked(S state, @Nullable Decoded<S> before) {
-        try {
-            return writeChecked(exactWriter, state, before);
-        } catch (IllegalArgumentException refusal) {
-            // A deserializer or setter of the application may accept only what the application's mapper writes
-            try {
-                return writeChecked(applicationWriter.obtain(), state, before);
-            } catch (IllegalArgumentException e) {
-                refusal.addSuppressed(e);
-                throw refusal;
-            }
-        }
-    }
-
-    private byte[] writeChecked(ObjectWriter writer, S state, @Nullable Decoded<S> before) {
-        byte[] json;
-        try {
-            json = before == null ? JsonBuffers.write(writer, state) : carryOver(writer, state, before);
-        } catch (RuntimeException e) {
-            throw new IllegalArgumentException(
-                    cannotKeep("it cannot be written: %s. Mend that field or getter, or mark it with @JsonIgnore"
-                            .formatted(reason(e))),
-                    e);
-        }
-        RoundTripDifference difference;
-        try {
-            difference = comparison.between(state, parse(reader, json, new ReadReport()));
-        } catch (RuntimeException e) {
-            throw new IllegalArgumentException(cannotKeep("it cannot be read back: " + reasonAndRemedy(e)), e);
-        }
-        if (difference != null) {
-            throw new IllegalArgumentException(cannotKeep(difference.describe(remedies)));
-        }
-        return json;
-    }
-
-    private byte[] carryOver(ObjectWriter writer, S state, Decoded<S> before) {
-        UnknownFields unknown = new UnknownFields(writer, before.report);
-        // The turn may have changed the former state in place, so that state is read again
-        byte[] json = unknown.carryOver(before.json, parse(reader, before.json, new ReadReport()), state);
-        if (unknown.lost() != null && !hasWarned.getAndSet(true)) {
-            log.warn(
-                    "Cannot tell whether an element in {} was changed or removed, so it loses '{}', which this version does not know."
-                            + " Give the elements a unique field 'id', or name a removed field in @JsonIgnoreProperties",
-                    type.getSimpleName(),
-                    unknown.lost());
-        }
-        return json;
-    }
-
-    private S parse(ObjectReader reader, byte[] json, ReadReport report) {
-        try (JsonParser parser = ExactDecimals.parser(JsonBuffers.parser(reader, json))) {
-            return report.during(() -> reader.readValue(parser));
-        }
-    }
+    // The texts of errors
 
     private String cannotRead(String reason) {
         return oneLine("Cannot read the %s as %s: %s".formatted(noun, type.getSimpleName(), reason));
@@ -294,45 +299,5 @@ public final class StateCodec<S> {
 
     private static String oneLine(String text) {
         return LINE_BREAK.matcher(text).replaceAll(" ");
-    }
-
-    private String reasonAndRemedy(RuntimeException failure) {
-        if (failure instanceof InvalidDefinitionException e && e.getType() != null) {
-            String remedy = remedies.forDefinition(e);
-            return e.getType().isAbstract() ? path(e) + remedy : reason(e) + ". " + remedy;
-        }
-        return reason(failure) + ". " + remedies.forMismatch(targetOf(failure), failure);
-    }
-
-    private static String remedyForConstant(RuntimeException failure) {
-        Class<?> target = targetOf(failure);
-        if (target.isEnum() && failure instanceof ValueInstantiationException) {
-            return ". Let the @JsonCreator of %s accept the stored text".formatted(target.getSimpleName());
-        }
-        return target.isEnum() && failure instanceof InvalidFormatException
-                ? ". If the constant was removed, or its name or label has changed, add the stored text to a constant with @JsonAlias"
-                : "";
-    }
-
-    /** The class that Jackson has failed to read, or {@code Object} if the failure does not say. */
-    private static Class<?> targetOf(RuntimeException failure) {
-        if (failure instanceof ValueInstantiationException creation) {
-            return creation.getType().getRawClass();
-        }
-        return failure instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null
-                ? mismatch.getTargetType()
-                : Object.class;
-    }
-
-    private static String reason(RuntimeException failure) {
-        return failure instanceof JacksonException e ? path(e) + e.getOriginalMessage() : failure.toString();
-    }
-
-    private static String path(JacksonException failure) {
-        StringBuilder path = new StringBuilder();
-        for (JacksonException.Reference step : failure.getPath()) {
-            path.append(step.getPropertyName() != null ? "." + step.getPropertyName() : "[" + step.getIndex() + "]");
-        }
-        return path.isEmpty() ? "" : RoundTripDifference.shorten(path.toString()) + ": ";
     }
 }

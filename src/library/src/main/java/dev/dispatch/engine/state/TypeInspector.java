@@ -116,7 +116,7 @@ final class TypeInspector {
         ValueSerializer<?> writer = writerOf(type, annotated, reader);
         boolean isBean = writer instanceof BeanSerializerBase || writer instanceof ToEmptyObjectSerializer;
         if (writer != null && isBean && reader instanceof BeanDeserializerBase beanReader) {
-            if (Jackson2.owns(raw) || !readsObjects(beanReader.getValueInstantiator())) {
+            if (Remedies.isOfJackson2(raw) || !readsObjects(beanReader.getValueInstantiator())) {
                 addUnreadable(raw, remedies.forClass(raw));
                 return;
             }
@@ -266,7 +266,7 @@ final class TypeInspector {
 
     private static List<Class<?>> ignoredAnnotations(Annotated element) {
         try {
-            return Jackson2.ignored(element.annotations());
+            return Remedies.ignoredAnnotations(element.annotations());
         } catch (NullPointerException e) { // how Jackson 3.0.2 of Spring Boot 4.0.0 says that a member has none
             return List.of();
         }
