@@ -1,6 +1,7 @@
 package dev.dispatch.engine.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.dispatch.engine.state.exact.JsonTrees;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

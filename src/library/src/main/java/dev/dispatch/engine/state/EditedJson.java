@@ -1,5 +1,7 @@
 package dev.dispatch.engine.state;
 
+import dev.dispatch.engine.state.exact.JsonTrees;
+import dev.dispatch.engine.state.exact.ReadReport;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@ package dev.dispatch.engine.state;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.dispatch.engine.state.StateCodec.Decoded;
+import dev.dispatch.engine.state.exact.ReadReport;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.ArrayList;

@@ -1,5 +1,14 @@
 package dev.dispatch.engine.state;
 
+import dev.dispatch.engine.state.check.ComparedFields;
+import dev.dispatch.engine.state.check.Remedies;
+import dev.dispatch.engine.state.check.RoundTripCheck;
+import dev.dispatch.engine.state.check.RoundTripDifference;
+import dev.dispatch.engine.state.exact.ExactDecimals;
+import dev.dispatch.engine.state.exact.ExactMapper;
+import dev.dispatch.engine.state.exact.FieldNameInspector;
+import dev.dispatch.engine.state.exact.ReadReport;
+import dev.dispatch.engine.state.unknown.UnknownFields;
 import dev.dispatch.worker.Workers;
 import java.util.List;
 import java.util.Set;

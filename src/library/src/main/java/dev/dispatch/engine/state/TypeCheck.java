@@ -1,5 +1,6 @@
 package dev.dispatch.engine.state;
 
+import dev.dispatch.engine.state.check.TypeInspector;
 import dev.dispatch.worker.Workers;
 import java.util.HashSet;
 import java.util.Set;

@@ -1,9 +1,15 @@
 /**
- * Converts the states of workers to JSON and back. {@link StateCodec} is the entry point.
+ * Converts the states and messages of workers to JSON and back, without loss. Begin with {@link StateCodec}.
+ * {@link MessageCodec} uses one such codec for each class of messages, and {@link TypeCheck} warns at the start about
+ * types whose values would be refused.
  *
- * <p>{@link ExactMapper} writes a state without loss, and {@link RoundTripCheck} checks that the state reads back
- * equal. {@link UnknownFields} and {@link AliasWriter} let two versions of an application share a state.
- * {@link TypeCheck} warns at the start about types whose values would be refused.
+ * <p>The codec builds on three packages, which the main path does not need to know:
+ *
+ * <ul>
+ *   <li>{@code exact} configures Jackson so that it loses nothing, and reports what a read could not keep.
+ *   <li>{@code check} verifies that a state reads back equal, and says what to change if it does not.
+ *   <li>{@code unknown} preserves the fields that only another version of the application knows.
+ * </ul>
  */
 @NullMarked
 package dev.dispatch.engine.state;

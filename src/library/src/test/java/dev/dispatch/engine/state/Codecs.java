@@ -1,6 +1,7 @@
 package dev.dispatch.engine.state;
 
 import dev.dispatch.engine.state.StateCodec.Decoded;
+import dev.dispatch.engine.state.check.TypeInspector;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.function.UnaryOperator;

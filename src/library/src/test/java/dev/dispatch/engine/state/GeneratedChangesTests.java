@@ -27,7 +27,7 @@ class GeneratedChangesTests {
     private static final List<String> STATUSES = List.of("NEW", "WAITING", "ACTIVE", "DONE", "FAILED");
     private static final JsonMapper MAPPER = JsonMapper.shared();
 
-    /** Each mapper gives the field {@code subject} another name, which {@link ElementSuccessors} does not list. */
+    /** Each mapper gives the field {@code subject} another name, which {@code ElementSuccessors} does not list. */
     private static final List<JsonMapper> MAPPERS = Pattern.compile("\\s")
             .splitAsStream("""
                     code slug isbn iban path host symbol label login handle ticker currency

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.Nulls;
+import dev.dispatch.engine.state.exact.ExactNumbers;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;

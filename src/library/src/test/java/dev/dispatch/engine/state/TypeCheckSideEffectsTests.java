@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.dispatch.engine.state.check.TypeInspector;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.worker.AutoConfigureTestWorkers;
 import dev.dispatch.worker.Receiver;

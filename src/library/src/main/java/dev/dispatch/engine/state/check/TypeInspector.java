@@ -1,8 +1,10 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.check;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import dev.dispatch.engine.state.ComparedFields.ComparedField;
+import dev.dispatch.engine.state.check.ComparedFields.ComparedField;
+import dev.dispatch.engine.state.exact.EnumLabels;
+import dev.dispatch.engine.state.exact.LossDetector;
 import dev.dispatch.worker.Workers;
 import java.io.Writer;
 import java.util.ArrayList;
@@ -45,14 +47,14 @@ import tools.jackson.databind.ser.jdk.EnumSerializer;
 import tools.jackson.databind.ser.std.ToEmptyObjectSerializer;
 
 /**
- * Finds what {@link TypeCheck} warns about. It follows the properties that Jackson writes, and stops where the
+ * Finds what {@code TypeCheck} warns about. It follows the properties that Jackson writes, and stops where the
  * application has its own serializer or deserializer.
  *
- * <p>It must not run code of the application that {@link StateCodec} has not run, because that code may need something
+ * <p>It must not run code of the application that {@code StateCodec} has not run, because that code may need something
  * from later in the start. A new codec builds the deserializers of all declared types, but only some serializers. So
  * this class goes only where a deserializer of Jackson has gone, and uses {@link UnresolvedSerializers}.
  */
-final class TypeInspector {
+public final class TypeInspector {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final ComparedFields fields = new ComparedFields();
@@ -64,7 +66,7 @@ final class TypeInspector {
     private final SerializationContext writing;
     private final DeserializationContext reading;
 
-    TypeInspector(JsonMapper application) {
+    public TypeInspector(JsonMapper application) {
         mapper = application.rebuild().build(); // with caches of its own
         serializers = new UnresolvedSerializers(application, fields);
         remedies = new Remedies(mapper);
@@ -76,12 +78,12 @@ final class TypeInspector {
     }
 
     /** One line for each fault in the visited types, with its remedy. */
-    Set<String> findings() {
+    public Set<String> findings() {
         return findings;
     }
 
     /** Never throws. */
-    void visit(JavaType type) {
+    public void visit(JavaType type) {
         boolean isOfJdk = type.isPrimitive() || type.getRawClass().getName().startsWith("java.");
         if ((isOfJdk && !hasContent(type)) || !visited.add(type)) {
             return;

@@ -1,7 +1,8 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.unknown;
 
-import static dev.dispatch.engine.state.ElementPairs.NONE;
+import static dev.dispatch.engine.state.unknown.ElementPairs.NONE;
 
+import dev.dispatch.engine.state.exact.JsonTrees;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;

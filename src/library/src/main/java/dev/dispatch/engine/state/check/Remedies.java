@@ -1,5 +1,6 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.check;
 
+import dev.dispatch.engine.state.exact.ReadReport;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -23,7 +24,7 @@ import tools.jackson.databind.exc.ValueInstantiationException;
  * Says what to change in a class that Jackson cannot keep. The warnings at the start and the refusals of values give
  * the same advice.
  */
-final class Remedies {
+public final class Remedies {
     private static final Pattern FLAG = Pattern.compile("is\\p{Lu}.*");
 
     private static final String JACKSON_2 = "com.fasterxml.jackson.databind.";
@@ -34,7 +35,7 @@ final class Remedies {
 
     private final boolean hasKotlinModule;
 
-    Remedies(ObjectMapper mapper) {
+    public Remedies(ObjectMapper mapper) {
         hasKotlinModule = mapper.deserializationConfig().getAnnotationIntrospector().allIntrospectors().stream()
                 .anyMatch(each -> each.getClass().getName().startsWith("tools.jackson.module.kotlin."));
     }
@@ -221,7 +222,7 @@ final class Remedies {
     // Failures of Jackson
 
     /** Says why the JSON that the codec has just written cannot be read back, and what to change. */
-    String reasonAndRemedy(RuntimeException failure) {
+    public String reasonAndRemedy(RuntimeException failure) {
         if (failure instanceof InvalidDefinitionException e && e.getType() != null) {
             String remedy = forDefinition(e);
             return e.getType().isAbstract() ? path(e) + remedy : reason(e) + ". " + remedy;
@@ -230,7 +231,7 @@ final class Remedies {
     }
 
     /** What to add to the reason why a stored value cannot be read. Empty unless the value is an enum constant. */
-    static String forConstant(RuntimeException failure) {
+    public static String forConstant(RuntimeException failure) {
         Class<?> target = targetOf(failure);
         if (target.isEnum() && failure instanceof ValueInstantiationException) {
             return ". Let the @JsonCreator of %s accept the stored text".formatted(target.getSimpleName());
@@ -251,7 +252,7 @@ final class Remedies {
     }
 
     /** The message of a failure, after the path of its field. */
-    static String reason(RuntimeException failure) {
+    public static String reason(RuntimeException failure) {
         return failure instanceof JacksonException e ? path(e) + e.getOriginalMessage() : failure.toString();
     }
 

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.exact;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.Nulls;
@@ -42,7 +42,7 @@ import tools.jackson.databind.type.CollectionType;
  * each value while that value is parsed. The application's own deserializers are not checked, so they can convert
  * values on purpose.
  */
-final class LossDetector extends ValueDeserializerModifier {
+public final class LossDetector extends ValueDeserializerModifier {
     interface Rule {
         boolean holds(Object value, String text);
 
@@ -157,7 +157,7 @@ final class LossDetector extends ValueDeserializerModifier {
         return !text.strip().equals("null") && !text.isBlank() && text.chars().noneMatch(Character::isDigit);
     }
 
-    static boolean isStandard(Object deserializer) {
+    public static boolean isStandard(Object deserializer) {
         return deserializer instanceof ExactZones.Deserializer
                 || (deserializer.getClass().getName().startsWith("tools.jackson.databind.")
                         && !(deserializer instanceof StdConvertingDeserializer));

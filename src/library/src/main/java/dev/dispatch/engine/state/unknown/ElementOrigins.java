@@ -1,7 +1,9 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.unknown;
 
-import static dev.dispatch.engine.state.ElementPairs.NONE;
+import static dev.dispatch.engine.state.unknown.ElementPairs.NONE;
 
+import dev.dispatch.engine.state.exact.JsonTrees;
+import dev.dispatch.engine.state.exact.ReadReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

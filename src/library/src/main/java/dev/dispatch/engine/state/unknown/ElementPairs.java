@@ -1,5 +1,6 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.unknown;
 
+import dev.dispatch.engine.state.exact.JsonTrees;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.exact;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,7 +18,7 @@ import tools.jackson.databind.deser.DeserializationProblemHandler;
  * The unknown fields, aliases, defaults, naming mismatches and lost values that one read of a state has found, at any
  * depth.
  */
-final class ReadReport {
+public final class ReadReport {
     /** An attribute of Jackson's context would cost a copy of the reader and of its configuration for each read. */
     private static final ThreadLocal<@Nullable ReadReport> CURRENT = new ThreadLocal<>();
 
@@ -39,7 +39,7 @@ final class ReadReport {
     private @Nullable String namingMismatch;
 
     /** Runs a read, whose deserializers add their findings to this report. */
-    <S> S during(Supplier<S> read) {
+    public <S> S during(Supplier<S> read) {
         ReadReport outer = CURRENT.get(); // a constructor may read another worker
         CURRENT.set(this);
         try {
@@ -54,15 +54,15 @@ final class ReadReport {
         return Objects.requireNonNullElseGet(CURRENT.get(), ReadReport::new);
     }
 
-    boolean hasUnknown() {
+    public boolean hasUnknown() {
         return !unknown.isEmpty();
     }
 
-    Set<String> unknown() {
+    public Set<String> unknown() {
         return unknown;
     }
 
-    boolean isUnknown(String field) {
+    public boolean isUnknown(String field) {
         return unknown.contains(field);
     }
 
@@ -76,7 +76,7 @@ final class ReadReport {
         namesByAlias.computeIfAbsent(alias, key -> new HashSet<>()).add(name);
     }
 
-    Set<String> namesOf(String alias) {
+    public Set<String> namesOf(String alias) {
         return namesByAlias.getOrDefault(alias, Set.of());
     }
 
@@ -86,7 +86,7 @@ final class ReadReport {
         defaultCount += written.equals("null") ? 0 : 1;
     }
 
-    boolean hasDefaults() {
+    public boolean hasDefaults() {
         return !defaults.isEmpty();
     }
 
@@ -95,15 +95,15 @@ final class ReadReport {
         return defaultCount;
     }
 
-    Set<String> readAsDefaults() {
+    public Set<String> readAsDefaults() {
         return defaults.keySet();
     }
 
-    Set<String> defaultsOf(String stored) {
+    public Set<String> defaultsOf(String stored) {
         return defaults.getOrDefault(stored, Set.of());
     }
 
-    boolean isReadAsDefault(JsonNode stored, JsonNode written) {
+    public boolean isReadAsDefault(JsonNode stored, JsonNode written) {
         return hasDefaults()
                 && stored.isValueNode()
                 && written.isValueNode()
@@ -116,8 +116,7 @@ final class ReadReport {
         }
     }
 
-    @Nullable
-    String namingMismatch() {
+    public @Nullable String namingMismatch() {
         return namingMismatch;
     }
 
@@ -126,13 +125,12 @@ final class ReadReport {
         losses.putIfAbsent(loss, field);
     }
 
-    boolean hasLoss() {
+    public boolean hasLoss() {
         return !losses.isEmpty();
     }
 
     /** Describes the first loss that the other report lacks; null if there is none. */
-    @Nullable
-    String lossBeyond(ReadReport other) {
+    public @Nullable String lossBeyond(ReadReport other) {
         return losses.entrySet().stream()
                 .filter(loss -> !other.losses.containsKey(loss.getKey()))
                 .map(loss -> loss.getValue() + loss.getKey())
@@ -140,12 +138,12 @@ final class ReadReport {
                 .orElse(null);
     }
 
-    boolean needsNameCheck() {
+    public boolean needsNameCheck() {
         return hasUnknown() || namingMismatch != null;
     }
 
     /** Abbreviates a text for a message, and drops the dot before the first field of a path. */
-    static String shorten(String text) {
+    public static String shorten(String text) {
         String shown = text.startsWith(".") ? text.substring(1) : text;
         return shown.codePointCount(0, shown.length()) <= LONGEST_TEXT
                 ? shown

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.exact;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import java.math.BigDecimal;
@@ -23,14 +23,14 @@ import tools.jackson.databind.ser.std.StdScalarSerializer;
  * A number is a {@code Double} only if Java writes a double that way. A {@code BigDecimal} that looks like another type
  * gets the exponent 0: 10.5E0.
  */
-final class ExactDecimals extends ValueSerializerModifier {
+public final class ExactDecimals extends ValueSerializerModifier {
     private final JavaType state;
 
     ExactDecimals(JavaType state) {
         this.state = state;
     }
 
-    static JsonParser parser(JsonParser json) {
+    public static JsonParser parser(JsonParser json) {
         return new Parser(json);
     }
 

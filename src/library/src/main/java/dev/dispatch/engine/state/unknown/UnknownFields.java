@@ -1,5 +1,7 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.unknown;
 
+import dev.dispatch.engine.state.exact.JsonTrees;
+import dev.dispatch.engine.state.exact.ReadReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,24 +22,23 @@ import tools.jackson.databind.node.ObjectNode;
  * this version reads as a default. It walks three trees together: <i>stored</i> is the former JSON, <i>known</i> is the
  * former state as this version writes it, and <i>next</i> is the new state.
  */
-final class UnknownFields {
+public final class UnknownFields {
     private final JsonTrees trees;
     private final ReadReport report;
     private int restoredValues;
     private @Nullable String lost;
 
-    UnknownFields(ObjectWriter writer, ReadReport report) {
+    public UnknownFields(ObjectWriter writer, ReadReport report) {
         this.trees = new JsonTrees(writer);
         this.report = report;
     }
 
-    byte[] carryOver(byte[] stored, Object before, Object after) {
+    public byte[] carryOver(byte[] stored, Object before, Object after) {
         return trees.write(carryOver(JsonTrees.parse(stored), trees.of(before), trees.of(after)));
     }
 
     /** A field or constant that was dropped because its element could not be recognized; null if there is none. */
-    @Nullable
-    String lost() {
+    public @Nullable String lost() {
         return lost;
     }
 

@@ -1,7 +1,8 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.check;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.dispatch.engine.state.exact.ExactMapper;
 import java.io.Writer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.exact;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ignored names of computed getters, and names that the application has told Jackson to skip
  */
-record PropertyNames(Class<?> type, List<Property> properties, Set<String> ignored, boolean ignoresCase) {
+public record PropertyNames(Class<?> type, List<Property> properties, Set<String> ignored, boolean ignoresCase) {
     private static final Pattern SEPARATORS = Pattern.compile("[^\\p{L}\\p{N}]");
 
     record Property(String name, String javaName, List<String> aliases) {}
 
     /** Removes what naming strategies change: case and separators. */
-    static String normalize(String name) {
+    public static String normalize(String name) {
         return SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
     }
 
     /** The {@linkplain #normalize normalized} name of the property that a getter or a setter stands for. */
-    static String withoutPrefix(String method) {
+    public static String withoutPrefix(String method) {
         return normalize(method.replaceFirst("^(get|set|is)(?=\\p{Lu})", ""));
     }
 

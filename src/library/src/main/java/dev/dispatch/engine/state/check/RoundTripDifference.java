@@ -1,5 +1,6 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.check;
 
+import dev.dispatch.engine.state.exact.ReadReport;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.time.temporal.Temporal;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param field the innermost field that has the value
  */
-record RoundTripDifference(
+public record RoundTripDifference(
         String path,
         @Nullable Field field,
         @Nullable Object value,
@@ -34,7 +35,7 @@ record RoundTripDifference(
         return new RoundTripDifference("[" + ReadReport.shorten(String.valueOf(key)) + "]" + path, field, value, copy);
     }
 
-    String describe(Remedies remedies) {
+    public String describe(Remedies remedies) {
         return "%s would come back as %s instead of %s. %s"
                 .formatted(path.isEmpty() ? "it" : ReadReport.shorten(path), show(copy), show(value), remedy(remedies));
     }

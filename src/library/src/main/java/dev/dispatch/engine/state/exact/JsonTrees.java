@@ -1,4 +1,4 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.exact;
 
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
@@ -23,17 +23,17 @@ import tools.jackson.databind.node.POJONode;
 import tools.jackson.databind.util.RawValue;
 
 /** Trees that keep the text of each number, and remember the class that each object or array was written from. */
-final class JsonTrees {
+public final class JsonTrees {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     private final ObjectWriter writer;
     private final IdentityHashMap<JsonNode, Class<?>> types = new IdentityHashMap<>();
 
-    JsonTrees(ObjectWriter writer) {
+    public JsonTrees(ObjectWriter writer) {
         this.writer = writer;
     }
 
-    JsonNode of(Object state) {
+    public JsonNode of(Object state) {
         ByteArrayOutputStream json = new ByteArrayOutputStream();
         Map<JsonPointer, Class<?>> written = new HashMap<>();
         try (JsonGenerator generator = new Recording(writer.createGenerator(json), written)) {
@@ -44,21 +44,20 @@ final class JsonTrees {
         return tree;
     }
 
-    @Nullable
-    Class<?> typeOf(JsonNode node) {
+    public @Nullable Class<?> typeOf(JsonNode node) {
         return types.get(node);
     }
 
-    boolean isSet(JsonNode node) {
+    public boolean isSet(JsonNode node) {
         return Set.class.isAssignableFrom(types.getOrDefault(node, Object.class));
     }
 
-    boolean isMap(JsonNode node) {
+    public boolean isMap(JsonNode node) {
         return Map.class.isAssignableFrom(types.getOrDefault(node, Object.class));
     }
 
     /** The JSON of a value, but a string has no quotes. */
-    static String text(JsonNode node) {
+    public static String text(JsonNode node) {
         if (node instanceof POJONode holder && holder.getPojo() instanceof RawValue raw) {
             return raw.rawValue().toString();
         }
@@ -66,7 +65,7 @@ final class JsonTrees {
     }
 
     /** A text that is equal for equal values, whatever the order of their maps and sets. */
-    String fingerprint(JsonNode node) {
+    public String fingerprint(JsonNode node) {
         if (node.isObject()) {
             return node.propertyStream()
                     .map(field -> field.getKey() + ":" + fingerprint(field.getValue()))
@@ -80,7 +79,7 @@ final class JsonTrees {
         return node.isString() ? text(node).length() + "'" + text(node) : text(node);
     }
 
-    JsonNode copy(JsonNode node) {
+    public JsonNode copy(JsonNode node) {
         JsonNode copy = node;
         if (node.isObject()) {
             ObjectNode object = NODES.objectNode();
@@ -93,11 +92,11 @@ final class JsonTrees {
         return copy;
     }
 
-    byte[] write(JsonNode tree) {
+    public byte[] write(JsonNode tree) {
         return JsonMapper.shared().writeValueAsBytes(tree);
     }
 
-    static JsonNode parse(byte[] json) {
+    public static JsonNode parse(byte[] json) {
         try (JsonParser parser = JsonMapper.shared().createParser(json)) {
             parser.nextToken();
             return parse(parser);

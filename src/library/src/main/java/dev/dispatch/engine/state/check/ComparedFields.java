@@ -1,7 +1,8 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.check;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import dev.dispatch.engine.state.exact.PropertyNames;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ import tools.jackson.databind.ser.ValueSerializerModifier;
  * Records which Java fields must survive a round trip through JSON, for each class that Jackson writes property by
  * property.
  */
-final class ComparedFields extends ValueSerializerModifier {
+public final class ComparedFields extends ValueSerializerModifier {
     /**
      * A field that the application has not excluded on purpose.
      *
@@ -53,7 +54,7 @@ final class ComparedFields extends ValueSerializerModifier {
     private volatile boolean skipsFields;
 
     /** Whether any class that was written so far has a field that is not compared. */
-    boolean skipsFields() {
+    public boolean skipsFields() {
         return skipsFields;
     }
 

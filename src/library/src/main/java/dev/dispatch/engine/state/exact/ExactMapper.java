@@ -1,4 +1,4 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.exact;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -30,8 +30,8 @@ import tools.jackson.databind.ser.ValueSerializerModifier;
 /**
  * Derives a mapper that loses nothing from the application's mapper. It still reads whatever that mapper has written.
  */
-final class ExactMapper {
-    static final JsonInclude.Value ALWAYS =
+public final class ExactMapper {
+    public static final JsonInclude.Value ALWAYS =
             JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS);
 
     private ExactMapper() {}
@@ -43,7 +43,7 @@ final class ExactMapper {
      *
      * @param fields sees the properties of each class that the mapper writes
      */
-    static ObjectMapper from(
+    public static ObjectMapper from(
             ObjectMapper application,
             JavaType state,
             ValueSerializerModifier fields,

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.exact;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import dev.dispatch.worker.Workers;
@@ -27,7 +27,7 @@ import tools.jackson.databind.introspect.AnnotatedClass;
  * <p>A constant is pinned if an annotation such as {@code @JsonProperty} sets its stored text. Like Jackson, this class
  * never calls {@code toString()} on a pinned constant, because that call may fail while the application starts.
  */
-final class EnumLabels {
+public final class EnumLabels {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private EnumLabels() {}
@@ -41,7 +41,7 @@ final class EnumLabels {
     }
 
     /** The constants that have a label and are not pinned. */
-    static List<Enum<?>> unpinned(MapperConfig<?> config, AnnotatedClass type) {
+    public static List<Enum<?>> unpinned(MapperConfig<?> config, AnnotatedClass type) {
         Enum<?>[] all = constantsOf(type.getRawType());
         String[] pinned = config.getAnnotationIntrospector().findEnumValues(config, type, all, new String[all.length]);
         return IntStream.range(0, all.length)

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.exact;
 
 import java.math.BigDecimal;
 import java.util.OptionalDouble;
@@ -10,13 +10,13 @@ import tools.jackson.core.io.NumberOutput;
  * Decides whether a number has the amount of the text from which it was read. So a long holds 12.00, and a double holds
  * 12.99.
  */
-final class ExactNumbers {
+public final class ExactNumbers {
     /** A double holds every number with this many digits. */
     private static final int DOUBLE_DIGITS = 15;
 
     private ExactNumbers() {}
 
-    static boolean holds(Object value, String text) {
+    public static boolean holds(Object value, String text) {
         if (value instanceof Double number) {
             boolean isShort = text.length() <= DOUBLE_DIGITS && Math.abs(number) >= Double.MIN_NORMAL;
             return (isShort && Double.isFinite(number)) || holds(number, NumberOutput.toString(number, true), text);
@@ -49,7 +49,7 @@ final class ExactNumbers {
         return stored.subtract(new BigDecimal(value)).abs().compareTo(stored.ulp()) < 0;
     }
 
-    static boolean isSameAmount(String number, String text) {
+    public static boolean isSameAmount(String number, String text) {
         try {
             return number.equals(text) || new BigDecimal(number).compareTo(new BigDecimal(text)) == 0;
         } catch (NumberFormatException infiniteOrEmpty) {

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.exact;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import java.time.Instant;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.exact;
 
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,8 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.check;
 
-import dev.dispatch.engine.state.ComparedFields.ComparedField;
+import dev.dispatch.engine.state.check.ComparedFields.ComparedField;
+import dev.dispatch.engine.state.exact.ExactMapper;
+import dev.dispatch.engine.state.exact.ExactNumbers;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -45,7 +47,7 @@ import tools.jackson.databind.node.NullNode;
  * that Jackson writes as a whole, because a class may have none, or one that compares only ids.
  */
 @SuppressWarnings("JavaUtilDate") // states may have them
-final class RoundTripCheck {
+public final class RoundTripCheck {
     private static final Set<Object> EMPTY = Set.of(
             "",
             Optional.empty(),
@@ -66,14 +68,13 @@ final class RoundTripCheck {
     private final ComparedFields fields;
     private final ObjectMapper mapper;
 
-    RoundTripCheck(ComparedFields fields, ObjectMapper mapper) {
+    public RoundTripCheck(ComparedFields fields, ObjectMapper mapper) {
         this.fields = fields;
         this.mapper = mapper;
     }
 
     /** Returns the first difference that is not {@linkplain #isTolerated tolerated}, or null. */
-    @Nullable
-    RoundTripDifference between(@Nullable Object state, @Nullable Object copy) {
+    public @Nullable RoundTripDifference between(@Nullable Object state, @Nullable Object copy) {
         return new Walk().compare(state, copy, Set.of());
     }
 

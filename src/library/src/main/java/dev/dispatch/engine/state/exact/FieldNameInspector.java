@@ -1,4 +1,4 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.exact;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.util.ArrayList;
@@ -33,14 +33,14 @@ import tools.jackson.databind.util.TokenBuffer;
  * Looks at the names in a JSON object before its class reads it: drops stale aliases, and reports to
  * {@link ReadReport}.
  */
-final class FieldNameInspector extends ValueDeserializerModifier {
+public final class FieldNameInspector extends ValueDeserializerModifier {
     /**
      * If false, only classes with aliases, an any-setter or unwrapped values are checked. Jackson itself reports the
      * unknown fields of other classes.
      */
     private final boolean checksEveryClass;
 
-    FieldNameInspector(boolean checksEveryClass) {
+    public FieldNameInspector(boolean checksEveryClass) {
         this.checksEveryClass = checksEveryClass;
     }
 

@@ -1,7 +1,8 @@
-package dev.dispatch.engine.state;
+package dev.dispatch.engine.state.check;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
-import dev.dispatch.engine.state.ComparedFields.ComparedField;
+import dev.dispatch.engine.state.check.ComparedFields.ComparedField;
+import dev.dispatch.engine.state.exact.PropertyNames;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
