@@ -5,6 +5,10 @@ import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.grid.registry.PageRequest;
+import dev.dispatch.grid.registry.RosterClient;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.registry.WorkerPager;
+import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerQuery;
 import dev.dispatch.grid.roster.WorkerSelection;
@@ -54,6 +58,14 @@ record ActionsController(KindLookup kinds) {
             int workers,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) int skippedPaused) {}
 
+    /** Asks a roster for the names of the selected workers. */
+    record FindSelectedNames(WorkerSelection selection) implements RosterQuery<RosterQuery.Names> {
+        @Override
+        public Names run(Roster roster) {
+            return new Names(roster.selectedNames(selection));
+        }
+    }
+
     ServerResponse terminate(ServerRequest request) {
         KindClient<?> kind = kinds.of(request);
         String name = Objects.requireNonNull(KindLookup.withName(request).get("name"));
@@ -99,7 +111,11 @@ record ActionsController(KindLookup kinds) {
 
     /** Selects the workers that match now by name. Keeps the filter, to spare a worker that stops matching. */
     private static WorkerSelection presentMatches(KindClient<?> kind, WorkerSelection selection, int atMost) {
-        List<String> names = new FindSelectedNames(selection).askEach(kind.rosters());
+        RosterClient rosters = kind.rosters();
+        List<String> names =
+                WorkerPager.queryWithPauses(rosters, rosters.keys(), new FindSelectedNames(selection)).values().stream()
+                        .flatMap(found -> found.names().stream())
+                        .toList();
         if (names.size() > atMost) {
             throw new ResponseStatusException(HttpStatus.CONFLICT, names.size() + " match by now. Nothing was changed");
         }

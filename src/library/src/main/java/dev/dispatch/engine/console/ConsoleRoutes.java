@@ -18,6 +18,7 @@ import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import jakarta.servlet.DispatcherType;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,9 @@ public record ConsoleRoutes(
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
+    /** The rows of a kind in the outbox. {@code lagMillis} is the age of the oldest row. */
+    record BacklogResource(String kind, long rows, long lagMillis) {}
+
     public RouterFunction<ServerResponse> routes() {
         KindsController kindsApi = new KindsController(kinds);
         WorkersController workers = new WorkersController(kinds, store, instances, traceUrl);
@@ -102,7 +106,7 @@ public record ConsoleRoutes(
                 .GET(root + "/api/kinds/{kind}/dead-letters", messages::deadLetters)
                 .POST(root + "/api/kinds/{kind}/{list:messages|dead-letters}/retry", messageActions::retry)
                 .POST(root + "/api/kinds/{kind}/{list:messages|dead-letters}/discard", messageActions::discard)
-                .GET(root + "/api/outbox", new OutboxController(store)::list)
+                .GET(root + "/api/outbox", this::listOutbox)
                 .GET(root + "/api/delays", this::listDelays)
                 .GET(api, kindsApi::list)
                 .GET(kind, workers::list)
@@ -117,6 +121,15 @@ public record ConsoleRoutes(
                 .route(path(root + "/api/**"), Http::noRoute)
                 .filter(this::guard)
                 .build();
+    }
+
+    /** The outbox has a route of its own, so that the list of kinds never waits for the database. */
+    private ServerResponse listOutbox(ServerRequest request) {
+        Http.parameters(request);
+        long now = System.currentTimeMillis();
+        return Http.json(store.get().map(opened -> opened.reader().outboxBacklog()).orElse(List.of()).stream()
+                .map(each -> new BacklogResource(each.kind(), each.rows(), Math.max(0, now - each.oldestAt())))
+                .toList());
     }
 
     private ServerResponse listDelays(ServerRequest request) {

@@ -30,9 +30,16 @@ final class Http {
 
     record Problem(String title, int status, String detail, String instance) {}
 
+    /** The place of a page in its list. The fields are those of Spring Data. */
+    record PageMetadata(int size, int number, long totalElements, long totalPages) {
+        static PageMetadata of(PageRequest page, long total) {
+            return new PageMetadata(page.size(), page.page(), total, (total + page.size() - 1) / page.size());
+        }
+    }
+
     private Http() {}
 
-    /** See {@link PageRequest#parameters}. */
+    /** The parameters of the query, which {@link PageRequest#parameters} checks against the known ones. */
     static Map<String, String> parameters(ServerRequest request, String... known) {
         return PageRequest.parameters(request.servletRequest().getQueryString(), List.of(known));
     }

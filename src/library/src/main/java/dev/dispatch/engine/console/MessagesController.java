@@ -1,6 +1,7 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.console.Http.PageMetadata;
 import dev.dispatch.engine.console.MessageResource.Status;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.value.MessageSelection;

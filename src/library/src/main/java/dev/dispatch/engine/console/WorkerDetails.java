@@ -35,7 +35,7 @@ record WorkerDetails(
         String revision,
         @Nullable String stackTrace,
         List<Attempt> attempts) {
-    /** See {@link History}. */
+    /** One line of the {@link History} of a worker. */
     record Attempt(
             Instant at,
             int durationMillis,

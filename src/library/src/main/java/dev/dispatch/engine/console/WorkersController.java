@@ -1,6 +1,7 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.console.Http.PageMetadata;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.grid.cluster.Instances;
