@@ -40,6 +40,8 @@ class ArchitectureTest {
             "engine.model.mailbox",
             "engine.model.history",
             "engine.model.value",
+            "engine.model.memory",
+            "engine.model.storeless",
             "engine.model",
             "engine.model.schedule",
             "registry",
@@ -54,6 +56,9 @@ class ArchitectureTest {
             "grid.sql",
             "grid.store",
             "engine.settings",
+            "engine.state.exact",
+            "engine.state.check",
+            "engine.state.unknown",
             "engine.state",
             "engine.cluster.protocol",
             "engine.cluster",
@@ -92,6 +97,9 @@ class ArchitectureTest {
                             "engine",
                             "engine.boot"),
             "engine.console", Set.of("engine", "engine.boot"),
+            "engine.state.exact", Set.of("engine.state.check", "engine.state.unknown", "engine.state"),
+            "engine.state.check", Set.of("engine.state"),
+            "engine.state.unknown", Set.of("engine.state"),
             "engine.boot", Set.of());
 
     @ArchTest

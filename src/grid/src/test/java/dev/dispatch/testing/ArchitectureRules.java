@@ -38,6 +38,8 @@ public final class ArchitectureRules {
                     "dev.dispatch.engine.model.history",
                     "dev.dispatch.engine.model.mailbox",
                     "dev.dispatch.engine.model.value",
+                    "dev.dispatch.engine.model.memory",
+                    "dev.dispatch.engine.model.storeless",
                     "dev.dispatch.engine.model",
                     "dev.dispatch.center.superhero",
                     "dev.dispatch.center.superhero.roster")
@@ -50,6 +52,8 @@ public final class ArchitectureRules {
                     "dev.dispatch.engine.model.history",
                     "dev.dispatch.engine.model.mailbox",
                     "dev.dispatch.engine.model.value",
+                    "dev.dispatch.engine.model.memory",
+                    "dev.dispatch.engine.model.storeless",
                     "dev.dispatch.engine.model",
                     "dev.dispatch.center.superhero",
                     "dev.dispatch.center.superhero.roster");
