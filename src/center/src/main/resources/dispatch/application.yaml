@@ -115,7 +115,7 @@ logging:
     root: warn
     dev.dispatch: info
     # Logs the messages of Hazelcast's TcpIpJoiner, so it gets the root level
-    dev.dispatch.grid.member.ReachabilityJoiner: warn
+    dev.dispatch.grid.member.internals.ReachabilityJoiner: warn
     # These log what a center expects and handles, often with a stack trace. LOGGING_HIDDEN=warn shows it
     com.hazelcast.internal.server.tcp: ${logging.hidden:error} # each connection to a lost center; CenterLog logs one line
     com.hazelcast.spi.impl.operationservice: ${logging.hidden:error} # each operation at a lost center

@@ -40,7 +40,8 @@ class ArchitectureTest {
     /** What packages further up may not depend on, with the only packages that may. */
     private static final Map<String, Set<String>> HIDDEN = Map.of(
             "center.superhero.patrol", Set.of("center.operations"),
-            "center.superhero.page.history", Set.of("center.superhero.page", "center.superhero.page.live", "center.operations"),
+            "center.superhero.page.history",
+                    Set.of("center.superhero.page", "center.superhero.page.live", "center.operations"),
             "center.web.api", Set.of(),
             "center.superhero.page.live", Set.of("center.operations"));
 

@@ -83,6 +83,7 @@ public final class ArchitectureRules {
             .resideOutsideOfPackages(
                     "dev.dispatch.*.cluster..",
                     "dev.dispatch.grid.member..",
+                    "dev.dispatch.grid.metrics",
                     "dev.dispatch..registry..",
                     "dev.dispatch.*.store",
                     "dev.dispatch.engine.store.save",
@@ -114,7 +115,7 @@ public final class ArchitectureRules {
                     "dev.dispatch.engine.boot",
                     "dev.dispatch.center.web..",
                     "dev.dispatch.center.superhero.page",
-"dev.dispatch.center.superhero.page.live",
+                    "dev.dispatch.center.superhero.page.live",
                     "dev.dispatch.center.operations")
             .should()
             .dependOnClassesThat()

@@ -1,6 +1,6 @@
 package dev.dispatch.testing;
 
-import dev.dispatch.grid.member.InstanceDirectory;
+import dev.dispatch.grid.member.network.InstanceDirectory;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -7,7 +7,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.internal.partition.IPartition;
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.grid.member.Retry;
+import dev.dispatch.grid.member.network.Retry;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;

@@ -4,7 +4,7 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.PartitionService;
-import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.metrics.TaskFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -4,7 +4,7 @@ import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.NameClaims;
 import dev.dispatch.grid.cluster.NameClaims.Claim;
-import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.metrics.TaskFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

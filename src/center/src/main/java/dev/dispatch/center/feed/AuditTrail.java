@@ -2,7 +2,7 @@ package dev.dispatch.center.feed;
 
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.feed.AuditEntry.Outcome;
-import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.metrics.TaskFailures;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

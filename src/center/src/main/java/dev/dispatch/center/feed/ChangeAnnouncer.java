@@ -6,7 +6,7 @@ import dev.dispatch.center.cluster.Takeover;
 import dev.dispatch.center.superhero.registry.HeroEvent;
 import dev.dispatch.grid.cluster.Announcements;
 import dev.dispatch.grid.cluster.InstanceEvent;
-import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.metrics.TaskFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;

@@ -13,7 +13,7 @@ import dev.dispatch.center.settings.CountFormat;
 import dev.dispatch.center.superhero.registry.HeroEvent;
 import dev.dispatch.center.superhero.registry.HeroEvent.Fallen.Fall;
 import dev.dispatch.grid.cluster.InstanceEvent;
-import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.metrics.TaskFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -3,7 +3,7 @@ package dev.dispatch.center.operations;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.grid.cluster.InstanceEvent;
 import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.member.ProcessShutdown;
+import dev.dispatch.grid.settings.ProcessShutdown;
 import dev.dispatch.grid.settings.StartRefusedException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package dev.dispatch.center.operations;
 
-import dev.dispatch.grid.cluster.AloneCheck;
+import dev.dispatch.grid.cluster.checks.AloneCheck;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.stereotype.Component;

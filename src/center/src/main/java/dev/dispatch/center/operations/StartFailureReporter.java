@@ -1,8 +1,8 @@
 package dev.dispatch.center.operations;
 
 import dev.dispatch.center.settings.CenterTerms;
-import dev.dispatch.grid.member.ProcessShutdown;
 import dev.dispatch.grid.settings.InvalidSettingsException;
+import dev.dispatch.grid.settings.ProcessShutdown;
 import dev.dispatch.grid.settings.StartRefusedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

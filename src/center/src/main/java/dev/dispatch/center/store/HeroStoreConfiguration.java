@@ -1,8 +1,8 @@
 package dev.dispatch.center.store;
 
 import com.hazelcast.config.MapConfig;
-import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.member.MemberConfigCustomizer;
+import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StoreLocation;
 import dev.dispatch.grid.sql.ConnectionPool;

@@ -1,10 +1,10 @@
 package dev.dispatch.center.store;
 
+import dev.dispatch.center.cluster.LifecyclePhase;
 import dev.dispatch.grid.cluster.Handover;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.TaskFailures;
-import dev.dispatch.grid.member.LifecyclePhase;
+import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;

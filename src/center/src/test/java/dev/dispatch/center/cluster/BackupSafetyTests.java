@@ -9,8 +9,8 @@ import static org.mockito.Mockito.when;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.grid.cluster.Meters;
-import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.metrics.Meters;
+import dev.dispatch.grid.metrics.TaskFailures;
 import java.time.Instant;
 import java.util.Set;
 import java.util.UUID;

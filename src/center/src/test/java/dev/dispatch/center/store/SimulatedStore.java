@@ -6,7 +6,7 @@ import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.center.superhero.registry.SimulatedRegistry;
 import dev.dispatch.center.superhero.roster.HeroRoster;
 import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.Meters;
+import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;

@@ -11,7 +11,7 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.center.superhero.registry.HeroCommand;
 import dev.dispatch.center.superhero.roster.UnsavedChanges;
-import dev.dispatch.grid.cluster.Meters;
+import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.sql.StoreException;

@@ -1,5 +1,6 @@
 package dev.dispatch.grid.cluster;
 
+import dev.dispatch.grid.cluster.checks.FreezeDetector;
 import dev.dispatch.grid.settings.Terms;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.concurrent.CompletionStage;

@@ -8,11 +8,13 @@ import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.MergePolicyConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.spi.merge.DiscardMergePolicy;
+import dev.dispatch.grid.cluster.checks.AloneCheck;
 import dev.dispatch.grid.member.CompactType;
-import dev.dispatch.grid.member.MemberReset;
 import dev.dispatch.grid.member.PeerMessage;
-import dev.dispatch.grid.member.ProcessShutdown;
+import dev.dispatch.grid.member.internals.MemberReset;
+import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.ProcessShutdown;
 import dev.dispatch.grid.settings.StartRefusedException;
 import java.time.InstantSource;
 import java.util.List;
@@ -68,7 +70,7 @@ public final class GridMember implements AutoCloseable {
         this.instances = new Instances(hazelcast, self, properties, clusterClock, announcements);
         this.drain = new Drain(hazelcast, instances, claims, isIdle, listener, properties, failures);
         this.handover = new Handover(hazelcast, instances, drain, announcements, properties, failures);
-        this.aloneCheck = new AloneCheck(hazelcast, self, properties);
+        this.aloneCheck = new AloneCheck(hazelcast, self::name, properties);
         this.liveness = new LivenessCheck(hazelcast, instances, aloneCheck, listener, properties, failures);
         this.membership = new MembershipEvents(hazelcast, instances, claims, drain, listener, failures);
     }

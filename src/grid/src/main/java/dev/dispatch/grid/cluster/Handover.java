@@ -2,6 +2,7 @@ package dev.dispatch.grid.cluster;
 
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.grid.cluster.Instance.State;
+import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.time.TaskThread;
 import java.time.Duration;

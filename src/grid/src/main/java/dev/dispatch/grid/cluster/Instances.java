@@ -3,6 +3,7 @@ package dev.dispatch.grid.cluster;
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.grid.cluster.checks.MemberHistory;
 import dev.dispatch.grid.member.HostName;
 import dev.dispatch.grid.member.MemberConfig;
 import dev.dispatch.grid.member.ProtocolFeature;

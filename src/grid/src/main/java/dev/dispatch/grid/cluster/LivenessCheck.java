@@ -1,11 +1,13 @@
 package dev.dispatch.grid.cluster;
 
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.grid.member.MemberNetwork;
-import dev.dispatch.grid.member.MemberReset;
-import dev.dispatch.grid.member.ProcessShutdown;
+import dev.dispatch.grid.cluster.checks.AloneCheck;
+import dev.dispatch.grid.member.internals.MemberReset;
+import dev.dispatch.grid.member.network.MemberNetwork;
+import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.ListenAddress;
+import dev.dispatch.grid.settings.ProcessShutdown;
 import dev.dispatch.grid.settings.Terms;
 import dev.dispatch.grid.time.TaskThread;
 import java.net.Inet6Address;

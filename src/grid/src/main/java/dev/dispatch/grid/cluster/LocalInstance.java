@@ -2,7 +2,7 @@ package dev.dispatch.grid.cluster;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
-import dev.dispatch.grid.member.MemberAddresses;
+import dev.dispatch.grid.member.network.MemberAddresses;
 import java.net.InetAddress;
 import java.time.InstantSource;
 import java.util.UUID;

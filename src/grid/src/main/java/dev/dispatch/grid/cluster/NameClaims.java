@@ -1,6 +1,6 @@
 package dev.dispatch.grid.cluster;
 
-import static dev.dispatch.grid.member.HazelcastInternals.memberListVersion;
+import static dev.dispatch.grid.member.internals.HazelcastInternals.memberListVersion;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
@@ -8,12 +8,12 @@ import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.map.IMap;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.grid.member.MemberConfig;
-import dev.dispatch.grid.member.MemberPromotion;
-import dev.dispatch.grid.member.MemberReset;
-import dev.dispatch.grid.member.ProcessShutdown;
-import dev.dispatch.grid.member.Retry;
+import dev.dispatch.grid.member.internals.MemberPromotion;
+import dev.dispatch.grid.member.internals.MemberReset;
+import dev.dispatch.grid.member.network.Retry;
 import dev.dispatch.grid.member.tls.PasswordKey;
 import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.ProcessShutdown;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.Terms;
 import java.time.Duration;

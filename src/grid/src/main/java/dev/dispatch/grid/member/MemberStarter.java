@@ -6,15 +6,17 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.core.LifecycleListener;
 import com.hazelcast.instance.impl.HazelcastInstanceFactory;
+import dev.dispatch.grid.member.internals.MemberNodeContext;
+import dev.dispatch.grid.member.network.InstanceDirectory;
 import dev.dispatch.grid.member.tls.MemberTls;
 import dev.dispatch.grid.member.tls.PasswordKey;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.ListenAddress;
+import dev.dispatch.grid.settings.ProcessShutdown;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.Terms;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +59,7 @@ public final class MemberStarter {
                 logging.setLogLevel("com.hazelcast.internal.server.tcp", LogLevel.OFF);
             }
         }));
-        HazelcastInstance hazelcast = join(config, () -> new MemberNodeContext(tls, directory), JOIN_TIMEOUT);
+        HazelcastInstance hazelcast = join(config, tls, directory, JOIN_TIMEOUT);
         if (properties.cluster().discovery() == DispatchProperties.Discovery.DATABASE) {
             PortCheck.require(hazelcast);
         }
@@ -77,11 +79,12 @@ public final class MemberStarter {
      *
      * @throws StartRefusedException if the cluster still admits none after {@code timeout}
      */
-    static HazelcastInstance join(Config config, Supplier<MemberNodeContext> contexts, Duration timeout) {
+    static HazelcastInstance join(
+            Config config, @Nullable MemberTls tls, @Nullable InstanceDirectory directory, Duration timeout) {
         long start = System.nanoTime();
         while (true) {
             ProcessShutdown.refuseStartIfInProgress();
-            MemberNodeContext context = contexts.get();
+            MemberNodeContext context = new MemberNodeContext(tls, directory, MemberConfig.isApplication(config));
             try {
                 return HazelcastInstanceFactory.newHazelcastInstance(config, config.getInstanceName(), context);
             } catch (IllegalStateException e) {

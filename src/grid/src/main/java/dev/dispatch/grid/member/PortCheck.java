@@ -5,6 +5,7 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.ExecutorConfig;
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.grid.member.network.Probes;
 import dev.dispatch.grid.settings.StartRefusedException;
 import java.net.UnknownHostException;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package dev.dispatch.grid.member;
 
+import dev.dispatch.grid.member.network.InstanceDirectory;
 import dev.dispatch.grid.member.tls.MemberTls;
 import dev.dispatch.grid.member.tls.PasswordKey;
 import dev.dispatch.grid.settings.DispatchProperties;

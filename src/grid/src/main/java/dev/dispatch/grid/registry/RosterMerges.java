@@ -4,7 +4,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
 import dev.dispatch.grid.cluster.Gate;
-import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.roster.Roster;
 import java.util.ArrayList;
 import java.util.List;

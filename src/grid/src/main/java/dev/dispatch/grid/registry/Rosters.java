@@ -13,7 +13,7 @@ import com.hazelcast.partition.Partition;
 import com.hazelcast.partition.PartitionService;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.member.HazelcastInternals;
+import dev.dispatch.grid.member.internals.HazelcastInternals;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.settings.Terms;

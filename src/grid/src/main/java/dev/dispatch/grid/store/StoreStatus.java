@@ -1,6 +1,6 @@
 package dev.dispatch.grid.store;
 
-import dev.dispatch.grid.cluster.Meters;
+import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.grid.settings.Terms;
 import java.time.Duration;
 import java.util.HashMap;

@@ -6,6 +6,8 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
+import dev.dispatch.grid.member.internals.MemberReset;
+import dev.dispatch.grid.member.network.InstanceDirectory;
 import dev.dispatch.grid.member.tls.MemberTls;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.testing.FreePorts;
@@ -27,7 +29,7 @@ public final class LoopbackMembers implements AfterEachCallback {
     private final List<HazelcastInstance> started = new CopyOnWriteArrayList<>();
 
     /** The first of the twenty ports. */
-    int port() {
+    public int port() {
         return port;
     }
 
@@ -37,13 +39,13 @@ public final class LoopbackMembers implements AfterEachCallback {
     }
 
     /** The configuration of a member with a member list. */
-    Config listed(Map<String, String> settings, InstanceDirectory directory) {
+    public Config listed(Map<String, String> settings, InstanceDirectory directory) {
         Config config = MemberConfig.of(properties(settings), directory);
         MemberReset.enable(config);
         return config;
     }
 
-    DispatchProperties properties(Map<String, String> settings) {
+    public DispatchProperties properties(Map<String, String> settings) {
         Map<String, String> all = new HashMap<>();
         // other processes may run the same test
         all.put("dispatch.cluster.name", "loopback-" + ProcessHandle.current().pid());
@@ -53,14 +55,14 @@ public final class LoopbackMembers implements AfterEachCallback {
     }
 
     /** Makes other members connect to {@code address} instead of the port of this member. */
-    static Config advertising(Config config, String address) {
+    public static Config advertising(Config config, String address) {
         ((ServerSocketEndpointConfig) Objects.requireNonNull(
                         config.getAdvancedNetworkConfig().getEndpointConfigs().get(EndpointQualifier.MEMBER)))
                 .setPublicAddress(address);
         return config;
     }
 
-    HazelcastInstance start() {
+    public HazelcastInstance start() {
         return start(config(Map.of()));
     }
 
@@ -68,11 +70,20 @@ public final class LoopbackMembers implements AfterEachCallback {
         return start(config, null, null);
     }
 
-    HazelcastInstance start(Config config, @Nullable MemberTls tls, @Nullable InstanceDirectory directory) {
-        HazelcastInstance member =
-                MemberStarter.join(config, () -> new MemberNodeContext(tls, directory), Duration.ZERO);
+    public HazelcastInstance start(Config config, @Nullable MemberTls tls, @Nullable InstanceDirectory directory) {
+        HazelcastInstance member = MemberStarter.join(config, tls, directory, Duration.ZERO);
         started.add(member);
         return member;
+    }
+
+    /** Starts a member that the caller must end. It asks for so long to be admitted. */
+    public static HazelcastInstance join(Config config, Duration timeout) {
+        return MemberStarter.join(config, null, null, timeout);
+    }
+
+    /** Runs the {@link PortCheck}. */
+    public static void requireOpenPort(HazelcastInstance member) {
+        PortCheck.require(member);
     }
 
     /**

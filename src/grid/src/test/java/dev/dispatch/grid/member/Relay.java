@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /** Forwards connections to a port on loopback, and records their bytes. */
-final class Relay implements AutoCloseable {
+public final class Relay implements AutoCloseable {
     private static final int HANDSHAKE_BYTES = 150;
 
     private final List<String> cutOff = new CopyOnWriteArrayList<>();
@@ -27,7 +27,7 @@ final class Relay implements AutoCloseable {
     private final List<ByteArrayOutputStream> records = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
-    Relay(int target) throws IOException {
+    public Relay(int target) throws IOException {
         var unused = threads.submit(() -> {
             while (true) {
                 Socket caller = server.accept();
@@ -51,21 +51,21 @@ final class Relay implements AutoCloseable {
         });
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + server.getLocalPort();
     }
 
     /** Leaves the next connection unanswered, as an overloaded process does. */
-    void ignoreNext() {
+    public void ignoreNext() {
         ignoresNext.set(true);
     }
 
-    String traffic() {
+    public String traffic() {
         return records.stream().map(bytes -> bytes.toString(ISO_8859_1)).collect(Collectors.joining());
     }
 
     /** Drops all bytes of the connections that a member has opened or will open, as a split does. Needs plain text. */
-    void cut(UUID member) {
+    public void cut(UUID member) {
         byte[] id = ByteBuffer.allocate(16)
                 .putLong(member.getMostSignificantBits())
                 .putLong(member.getLeastSignificantBits())

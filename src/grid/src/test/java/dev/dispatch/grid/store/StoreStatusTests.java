@@ -2,7 +2,7 @@ package dev.dispatch.grid.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.grid.cluster.Meters;
+import dev.dispatch.grid.metrics.Meters;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

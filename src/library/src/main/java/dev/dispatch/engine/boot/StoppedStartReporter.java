@@ -1,6 +1,6 @@
 package dev.dispatch.engine.boot;
 
-import dev.dispatch.grid.member.ProcessShutdown;
+import dev.dispatch.grid.settings.ProcessShutdown;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;

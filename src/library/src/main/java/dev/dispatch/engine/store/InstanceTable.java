@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.grid.member.MemberAddresses;
+import dev.dispatch.grid.member.network.MemberAddresses;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.StatementPipeline;
 import dev.dispatch.grid.sql.StoreException;

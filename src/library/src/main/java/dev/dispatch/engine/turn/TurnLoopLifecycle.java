@@ -8,7 +8,7 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.turn.pool.PoolGate;
-import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.time.TaskThread;

@@ -3,8 +3,8 @@ package dev.dispatch.engine.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.cluster.Meters;
-import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.metrics.Meters;
+import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.testing.DatabaseSource;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.fixtures.DispatchExtension;
-import dev.dispatch.grid.cluster.Meters;
-import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.metrics.Meters;
+import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.sql.ApplicationDatabase;

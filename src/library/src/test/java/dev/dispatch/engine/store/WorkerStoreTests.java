@@ -35,7 +35,7 @@ import dev.dispatch.engine.store.save.Relay;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.Meters;
+import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterId;

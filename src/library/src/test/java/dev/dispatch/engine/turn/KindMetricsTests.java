@@ -7,7 +7,7 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.TurnResult;
-import dev.dispatch.grid.cluster.Meters;
+import dev.dispatch.grid.metrics.Meters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

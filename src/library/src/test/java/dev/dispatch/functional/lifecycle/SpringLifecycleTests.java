@@ -12,7 +12,7 @@ import dev.dispatch.fixtures.CounterApplication;
 import dev.dispatch.fixtures.CounterApplication.Add;
 import dev.dispatch.fixtures.CounterApplication.Counters;
 import dev.dispatch.fixtures.DispatchExtension;
-import dev.dispatch.grid.member.HazelcastInternals;
+import dev.dispatch.grid.member.internals.HazelcastInternals;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;

@@ -10,7 +10,7 @@ import dev.dispatch.center.superhero.page.history.History;
 import dev.dispatch.center.superhero.page.history.Readings;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.superhero.registry.PlannedTerminations;
-import dev.dispatch.grid.cluster.AloneCheck;
+import dev.dispatch.grid.cluster.checks.AloneCheck;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.store.StoreStatus;
 import java.time.InstantSource;

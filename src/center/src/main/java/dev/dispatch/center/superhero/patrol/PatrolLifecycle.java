@@ -1,13 +1,13 @@
 package dev.dispatch.center.superhero.patrol;
 
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.center.cluster.LifecyclePhase;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.superhero.registry.PlannedTerminations;
-import dev.dispatch.grid.cluster.FreezeDetector;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.TaskFailures;
-import dev.dispatch.grid.member.LifecyclePhase;
+import dev.dispatch.grid.cluster.checks.FreezeDetector;
+import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.time.Loop;

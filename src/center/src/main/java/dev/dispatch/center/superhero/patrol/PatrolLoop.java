@@ -9,7 +9,7 @@ import dev.dispatch.center.superhero.registry.HeroCommand;
 import dev.dispatch.center.superhero.registry.HeroEvent.Fallen;
 import dev.dispatch.center.superhero.registry.HeroEvent.Fallen.Fall;
 import dev.dispatch.center.superhero.roster.TurnReport;
-import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.MembershipView;
 import dev.dispatch.grid.roster.Placement;

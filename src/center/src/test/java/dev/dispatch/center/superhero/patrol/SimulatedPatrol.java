@@ -3,7 +3,7 @@ package dev.dispatch.center.superhero.patrol;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import dev.dispatch.center.superhero.roster.TurnReport;
-import dev.dispatch.grid.cluster.FreezeDetector;
+import dev.dispatch.grid.cluster.checks.FreezeDetector;
 import dev.dispatch.grid.registry.RosterQuery.SweepReport;
 import java.time.Duration;
 import java.util.HashSet;

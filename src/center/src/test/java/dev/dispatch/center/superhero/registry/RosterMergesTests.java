@@ -8,7 +8,7 @@ import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.map.IMap;
 import dev.dispatch.center.superhero.patrol.SharedClusterTest;
-import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.registry.RosterMerges;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.settings.DispatchProperties;

@@ -1,6 +1,6 @@
 package dev.dispatch.grid.member.transport;
 
-/** Lets a processor spare its backups the confirmation. They still replay it, in the same order. */
+/** Decides whether the caller waits for the backups' acknowledgments. The backups replay the processor either way. */
 public interface BackupPolicy {
     /** Whether the answer must wait for the backups. The owner asks after it has run the processor. */
     boolean awaitsBackups();

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.membership;
 
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
-import dev.dispatch.grid.member.InstanceDirectory;
+import dev.dispatch.grid.member.network.InstanceDirectory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HexFormat;

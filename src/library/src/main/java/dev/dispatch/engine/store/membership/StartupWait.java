@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.grid.member.ProcessShutdown;
+import dev.dispatch.grid.settings.ProcessShutdown;
 import dev.dispatch.grid.settings.StartRefusedException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.save;
 
 import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.grid.cluster.Meters;
+import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.grid.store.StoreStatus;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package dev.dispatch.engine.store.save;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.grid.cluster.Meters;
+import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.testing.LoggedWarnings;
 import java.util.List;

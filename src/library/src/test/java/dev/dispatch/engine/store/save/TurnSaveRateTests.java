@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.value.Mark;
-import dev.dispatch.grid.cluster.Meters;
+import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import java.util.Map;

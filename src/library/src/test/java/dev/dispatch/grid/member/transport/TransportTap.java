@@ -5,7 +5,7 @@ import static org.mockito.Mockito.withSettings;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.serialization.SerializationService;
-import dev.dispatch.grid.member.HazelcastInternals;
+import dev.dispatch.grid.member.internals.HazelcastInternals;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;

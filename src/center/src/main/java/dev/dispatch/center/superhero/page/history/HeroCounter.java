@@ -2,7 +2,7 @@ package dev.dispatch.center.superhero.page.history;
 
 import com.hazelcast.cluster.Member;
 import dev.dispatch.center.cluster.BackgroundQuery;
-import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.registry.Rosters;
 import java.time.Duration;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import com.hazelcast.map.IMap;
 import dev.dispatch.center.cluster.BackgroundQuery;
 import dev.dispatch.center.cluster.CenterReport;
 import dev.dispatch.center.cluster.LocalCenter;
-import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.registry.Rosters;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -7,7 +7,7 @@ import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.cluster.CenterReport;
 import dev.dispatch.center.superhero.patrol.SharedClusterTest;
 import dev.dispatch.center.superhero.patrol.TestCenter;
-import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.Slow;
 import java.time.Duration;
