@@ -1,6 +1,6 @@
 package dev.dispatch.worker;
 
-import dev.dispatch.engine.call.testkit.TestWorkersRegistrar;
+import dev.dispatch.engine.testkit.TestWorkersRegistrar;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;

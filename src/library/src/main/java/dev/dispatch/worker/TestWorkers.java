@@ -1,8 +1,8 @@
 package dev.dispatch.worker;
 
 import dev.dispatch.engine.call.KindWorkers;
-import dev.dispatch.engine.call.testkit.ManualClock;
-import dev.dispatch.engine.call.testkit.ManualRoster;
+import dev.dispatch.engine.testkit.ManualClock;
+import dev.dispatch.engine.testkit.ManualRoster;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.cluster.HeapBudget;
-import dev.dispatch.engine.cluster.HeapUsage;
+import dev.dispatch.engine.cluster.heap.HeapBudget;
+import dev.dispatch.engine.cluster.heap.HeapUsage;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.WorkerEntry;

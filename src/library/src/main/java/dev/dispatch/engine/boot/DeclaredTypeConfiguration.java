@@ -1,6 +1,6 @@
 package dev.dispatch.engine.boot;
 
-import dev.dispatch.engine.call.DeclaredTypeCheck;
+import dev.dispatch.engine.beans.DeclaredTypeCheck;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Bean;

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.Engine;
+import dev.dispatch.engine.beans.WorkersRegistrar;
 import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.call.WorkersRegistrar;
-import dev.dispatch.engine.call.testkit.ManualClock;
 import dev.dispatch.engine.settings.LibrarySetting;
 import dev.dispatch.engine.settings.WorkerSettings;
+import dev.dispatch.engine.testkit.ManualClock;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.recurring.JobSettings;
 import dev.dispatch.engine.turn.recurring.RecurringMethod;

@@ -1,10 +1,11 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.call.watch.WatchPoller;
 import dev.dispatch.engine.cluster.DurableClient;
-import dev.dispatch.engine.cluster.HeapBudget;
-import dev.dispatch.engine.cluster.HeapLimit;
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.ReplicatingClient;
+import dev.dispatch.engine.cluster.heap.HeapBudget;
+import dev.dispatch.engine.cluster.heap.HeapLimit;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.call.watch.Watches;
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;

@@ -1,4 +1,4 @@
-/** The {@code Workers} beans, and the path of their calls to the rosters; begin with {@code KindWorkers}. */
+/** Implements {@code Workers}, and carries its calls to the rosters; begin with {@code KindWorkers}. */
 @NullMarked
 package dev.dispatch.engine.call;
 

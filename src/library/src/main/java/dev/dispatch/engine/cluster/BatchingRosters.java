@@ -95,7 +95,7 @@ public class BatchingRosters extends Rosters {
     }
 
     /** The members with a replica of a roster. A local read. */
-    List<UUID> holders(int key, int replicas) {
+    public List<UUID> holders(int key, int replicas) {
         return transport.holders(Objects.requireNonNull(entries.get(key)), replicas);
     }
 }

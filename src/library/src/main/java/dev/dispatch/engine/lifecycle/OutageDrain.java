@@ -1,6 +1,6 @@
 package dev.dispatch.engine.lifecycle;
 
-import dev.dispatch.engine.cluster.HeapBudget;
+import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.store.membership.Overview;
 import dev.dispatch.engine.store.save.CommitStatus;
 import dev.dispatch.grid.cluster.Drain;

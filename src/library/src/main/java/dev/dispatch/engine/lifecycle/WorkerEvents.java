@@ -1,6 +1,6 @@
 package dev.dispatch.engine.lifecycle;
 
-import dev.dispatch.engine.call.WorkerEventPublisher;
+import dev.dispatch.engine.beans.WorkerEventPublisher;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.turn.RosterEventListener;
 import dev.dispatch.worker.Workers;

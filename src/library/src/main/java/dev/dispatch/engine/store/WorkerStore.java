@@ -2,7 +2,7 @@ package dev.dispatch.engine.store;
 
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.BatchingRosters;
-import dev.dispatch.engine.cluster.HeapBudget;
+import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;

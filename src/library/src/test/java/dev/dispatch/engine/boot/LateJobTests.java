@@ -2,7 +2,7 @@ package dev.dispatch.engine.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.call.WorkersRegistrar;
+import dev.dispatch.engine.beans.WorkersRegistrar;
 import dev.dispatch.worker.Recurring;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;

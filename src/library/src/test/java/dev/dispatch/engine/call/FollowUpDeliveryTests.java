@@ -8,11 +8,11 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.call.FollowUpDelivery.Progress;
-import dev.dispatch.engine.call.testkit.ManualClock;
-import dev.dispatch.engine.call.testkit.ManualRoster;
 import dev.dispatch.engine.cluster.protocol.FollowUpCommand;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.testkit.ManualClock;
+import dev.dispatch.engine.testkit.ManualRoster;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Turn;

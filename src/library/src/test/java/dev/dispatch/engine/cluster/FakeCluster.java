@@ -8,6 +8,8 @@ import static org.mockito.Mockito.when;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.heap.HeapBudget;
+import dev.dispatch.engine.cluster.heap.HeapUsage;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.OwnerClocks;

@@ -5,8 +5,8 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoInteractions;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.cluster.HeapBudget;
-import dev.dispatch.engine.cluster.HeapUsage;
+import dev.dispatch.engine.cluster.heap.HeapBudget;
+import dev.dispatch.engine.cluster.heap.HeapUsage;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.store.membership.Overview;
 import dev.dispatch.engine.store.save.CommitStatus;

@@ -7,11 +7,11 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.call.testkit.ManualRoster;
 import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.testkit.ManualRoster;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.testing.LoggedWarnings;

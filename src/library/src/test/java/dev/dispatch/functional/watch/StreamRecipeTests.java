@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.call.CallInternals;
+import dev.dispatch.engine.call.watch.WatchInternals;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.Nginx;
 import dev.dispatch.testing.Nightly;
@@ -269,7 +269,7 @@ class StreamRecipeTests {
             delays.completion.complete(true);
         }
 
-        await().until(() -> !CallInternals.isWatched(auctions, "Lamp"));
+        await().until(() -> !WatchInternals.isWatched(auctions, "Lamp"));
         assertThat(output.toString().substring(start)).doesNotContain("WARN", "ERROR");
     }
 
@@ -304,7 +304,7 @@ class StreamRecipeTests {
             last.nextPrice();
 
             assertThatThrownBy(last::nextPrice).isInstanceOf(EOFException.class);
-            assertThat(CallInternals.isWatched(auctions, "Statue")).isFalse();
+            assertThat(WatchInternals.isWatched(auctions, "Statue")).isFalse();
         } finally {
             delays.reading.complete(true);
         }

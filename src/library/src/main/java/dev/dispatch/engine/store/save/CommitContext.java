@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.save;
 
-import dev.dispatch.engine.cluster.HeapBudget;
+import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.grid.cluster.Instances;

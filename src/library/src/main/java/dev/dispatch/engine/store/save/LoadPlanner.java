@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.save;
 
-import dev.dispatch.engine.cluster.HeapLimit;
-import dev.dispatch.engine.cluster.HeapUsage;
+import dev.dispatch.engine.cluster.heap.HeapLimit;
+import dev.dispatch.engine.cluster.heap.HeapUsage;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.Map;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.cluster;
+package dev.dispatch.engine.cluster.heap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;

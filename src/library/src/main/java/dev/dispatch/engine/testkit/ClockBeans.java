@@ -1,4 +1,4 @@
-package dev.dispatch.engine.call.testkit;
+package dev.dispatch.engine.testkit;
 
 import java.time.Clock;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.cluster;
+package dev.dispatch.engine.cluster.heap;
 
 import dev.dispatch.grid.registry.HeapCapacity;
 

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.call;
+package dev.dispatch.engine.beans;
 
 import dev.dispatch.engine.settings.TestEnvironment;
 import dev.dispatch.engine.settings.WorkerSettings;

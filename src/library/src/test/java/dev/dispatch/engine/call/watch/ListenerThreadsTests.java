@@ -1,8 +1,8 @@
-package dev.dispatch.engine.call;
+package dev.dispatch.engine.call.watch;
 
-import static dev.dispatch.engine.call.ListenerThreads.CHECK_MILLIS;
-import static dev.dispatch.engine.call.ListenerThreads.LONG_CALL_CHECKS;
-import static dev.dispatch.engine.call.ListenerThreads.STALL_CHECKS;
+import static dev.dispatch.engine.call.watch.ListenerThreads.CHECK_MILLIS;
+import static dev.dispatch.engine.call.watch.ListenerThreads.LONG_CALL_CHECKS;
+import static dev.dispatch.engine.call.watch.ListenerThreads.STALL_CHECKS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

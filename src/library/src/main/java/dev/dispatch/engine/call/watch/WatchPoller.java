@@ -1,9 +1,9 @@
-package dev.dispatch.engine.call;
+package dev.dispatch.engine.call.watch;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.stream.Collectors.groupingBy;
 
-import dev.dispatch.engine.call.Watches.Watch;
+import dev.dispatch.engine.call.watch.Watches.Watch;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.member.transport.BatchScope;

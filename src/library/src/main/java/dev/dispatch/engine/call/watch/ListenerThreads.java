@@ -1,4 +1,4 @@
-package dev.dispatch.engine.call;
+package dev.dispatch.engine.call.watch;
 
 import dev.dispatch.worker.Workers;
 import java.util.Arrays;

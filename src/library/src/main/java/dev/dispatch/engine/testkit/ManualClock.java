@@ -1,7 +1,7 @@
-package dev.dispatch.engine.call.testkit;
+package dev.dispatch.engine.testkit;
 
 import dev.dispatch.engine.call.FollowUpDelivery;
-import dev.dispatch.engine.call.Watches;
+import dev.dispatch.engine.call.watch.Watches;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.grid.roster.Roster;

@@ -1,5 +1,5 @@
 /** Runs workers in the tests of an application, with a manual clock and without a cluster. */
 @NullMarked
-package dev.dispatch.engine.call.testkit;
+package dev.dispatch.engine.testkit;
 
 import org.jspecify.annotations.NullMarked;

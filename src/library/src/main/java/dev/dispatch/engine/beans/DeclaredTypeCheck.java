@@ -1,4 +1,4 @@
-package dev.dispatch.engine.call;
+package dev.dispatch.engine.beans;
 
 import dev.dispatch.engine.turn.recurring.RecurringMethod;
 import dev.dispatch.grid.settings.StartRefusedException;

@@ -1,5 +1,6 @@
-package dev.dispatch.engine.cluster;
+package dev.dispatch.engine.cluster.heap;
 
+import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.grid.cluster.Instance;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.call;
+package dev.dispatch.engine.beans;
 
 import static dev.dispatch.engine.settings.LibrarySetting.RECURRING_KIND;
 import static java.util.stream.Collectors.groupingBy;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.call;
+package dev.dispatch.engine.call.watch;
 
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.turn.observation.CauseChain;

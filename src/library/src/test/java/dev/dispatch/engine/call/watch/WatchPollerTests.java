@@ -1,4 +1,4 @@
-package dev.dispatch.engine.call;
+package dev.dispatch.engine.call.watch;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;

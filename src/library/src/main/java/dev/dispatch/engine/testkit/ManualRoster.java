@@ -1,9 +1,9 @@
-package dev.dispatch.engine.call.testkit;
+package dev.dispatch.engine.testkit;
 
+import dev.dispatch.engine.beans.ReceiverTypes;
+import dev.dispatch.engine.beans.WorkerEventPublisher;
 import dev.dispatch.engine.call.KindConnection;
-import dev.dispatch.engine.call.ReceiverTypes;
 import dev.dispatch.engine.call.ReplyWaiter;
-import dev.dispatch.engine.call.WorkerEventPublisher;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
