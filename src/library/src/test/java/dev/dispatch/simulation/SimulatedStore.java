@@ -13,7 +13,6 @@ import dev.dispatch.engine.store.membership.Heartbeat;
 import dev.dispatch.engine.store.membership.LocalMember;
 import dev.dispatch.engine.store.membership.MemberListPermits;
 import dev.dispatch.engine.store.membership.MemberListUpdater;
-import dev.dispatch.engine.store.save.CommitContext;
 import dev.dispatch.engine.store.save.CommitLoop;
 import dev.dispatch.engine.store.save.CommitStatus;
 import dev.dispatch.engine.store.save.CrashCheck;
@@ -119,12 +118,11 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
         loop = new CommitLoop(
                 table,
                 table.relay(Map.of(SimulatedWorkers.KIND, instance.kindClient), instance.clock),
-                new CommitContext(
-                        instance.client.instances(),
-                        instance.acknowledgments,
-                        world.heaps.budget(instance, PlantedBug.LOAD_IGNORES_HEAP),
-                        crashes,
-                        targets -> {}),
+                instance.client.instances(),
+                instance.acknowledgments,
+                world.heaps.budget(instance, PlantedBug.LOAD_IGNORES_HEAP),
+                crashes,
+                targets -> {},
                 new CommitStatus(
                         Meters.NONE, world.scenario.mode().properties.store().acknowledge(), time::nanos),
                 world::handle,

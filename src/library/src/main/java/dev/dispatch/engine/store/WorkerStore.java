@@ -13,7 +13,6 @@ import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.OutboxTable;
 import dev.dispatch.engine.store.outbox.RelayNotifier;
-import dev.dispatch.engine.store.save.CommitContext;
 import dev.dispatch.engine.store.save.CommitLoop;
 import dev.dispatch.engine.store.save.CommitStatus;
 import dev.dispatch.engine.store.save.CrashCheck;
@@ -164,8 +163,18 @@ public final class WorkerStore {
                 KeyTable.readerForRelay(connections.saves()),
                 relayed,
                 clock);
-        CommitContext context = new CommitContext(cluster, acknowledgments, heap, crashes, this::wakeOwners);
-        CommitLoop created = new CommitLoop(table, relay, context, status, failures, clock, System::nanoTime);
+        CommitLoop created = new CommitLoop(
+                table,
+                relay,
+                cluster,
+                acknowledgments,
+                heap,
+                crashes,
+                this::wakeOwners,
+                status,
+                failures,
+                clock,
+                System::nanoTime);
         loop = Optional.of(created);
         member.getUserContext().put(Committer.KEY, created);
         PeerMessage.receive(member, RelayNotifier.WakeUp.class, call -> created.requestRelay(call.workers()));

@@ -27,7 +27,6 @@ import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
-import dev.dispatch.engine.store.save.CommitContext;
 import dev.dispatch.engine.store.save.CommitLoop;
 import dev.dispatch.engine.store.save.CommitStatus;
 import dev.dispatch.engine.store.save.CrashCheck;
@@ -182,14 +181,18 @@ class WorkerStoreTests {
     private CommitLoop loop(LongSupplier nanoTime) {
         Relay idle = mock(Relay.class, withSettings().stubOnly());
         when(idle.untilPass()).thenReturn(1_000L);
-        CommitContext context = new CommitContext(
+        CommitLoop created = new CommitLoop(
+                table,
+                idle,
                 instances(),
                 new Acknowledgments(HERE, (caller, all) -> {}),
                 FakeCluster.unlimitedHeap(),
                 CrashCheck.NONE,
-                targets -> {});
-        CommitLoop created =
-                new CommitLoop(table, idle, context, status, failures::add, InstantSource.system(), nanoTime);
+                targets -> {},
+                status,
+                failures::add,
+                InstantSource.system(),
+                nanoTime);
         created.serve(kinds());
         created.open();
         return created;

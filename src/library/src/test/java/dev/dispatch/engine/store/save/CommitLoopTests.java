@@ -379,14 +379,18 @@ class CommitLoopTests {
     }
 
     private CommitLoop loop(Relay outbox) {
-        CommitContext context = new CommitContext(
+        CommitLoop created = new CommitLoop(
+                table(),
+                outbox,
                 cluster.instances,
                 cluster.acknowledgments,
                 FakeCluster.unlimitedHeap(),
                 CrashCheck.NONE,
-                targets -> {});
-        CommitLoop created = new CommitLoop(
-                table(), outbox, context, status, ReflectionUtils::rethrowRuntimeException, clock, cluster::nanos);
+                targets -> {},
+                status,
+                ReflectionUtils::rethrowRuntimeException,
+                clock,
+                cluster::nanos);
         created.serve(Map.of(ROSTER.kind(), cluster.rosters));
         return created;
     }
