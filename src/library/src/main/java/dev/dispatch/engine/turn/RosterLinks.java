@@ -2,6 +2,7 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.Delay;
+import dev.dispatch.grid.registry.RosterQuery.SweepReport;
 import dev.dispatch.grid.roster.Roster;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,24 +11,49 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ErrorHandler;
 
 /**
  * The {@link RosterLink}s of one kind: one for each roster that this instance owns, or to which it still owes a result.
- * It follows the rosters as they move. Only the thread of the {@link TurnLoop} calls it, except for
- * {@link #invalidate}.
+ * It follows the rosters as they move.
+ *
+ * <p>A roster normally announces a new deadline to the turn loop. But after a load, move or merge, the roster does not
+ * know that loop. So this class also polls the rosters of this instance, which is called a sweep. The sweeps back off
+ * while they find no such roster.
+ *
+ * <p>Only the thread of the {@link TurnLoop} calls this class, except for {@link #invalidate}.
  */
 final class RosterLinks {
+    private static final long MIN_SWEEP_PAUSE_MILLIS = 100;
+    private static final long MAX_SWEEP_PAUSE_MILLIS = 10_000;
+
+    /**
+     * How long a sweep waits for the answer to the last one. Otherwise the sweeps of many kinds could pile up, and fill
+     * the heap.
+     */
+    private static final long SWEEP_TIMEOUT_MILLIS = 2_000;
+
     private static final Comparator<RosterLink> BY_DEADLINE = Comparator.comparingLong(RosterLink::oldestDeadline);
 
     private final Map<Integer, RosterLink> byKey = new HashMap<>();
     private final BatchingRosters rosters;
-    private final DeadlinePoller sweeper;
+    private final Executor loop;
+    private final ErrorHandler failures;
     private volatile boolean isOutdated = true;
 
-    RosterLinks(BatchingRosters rosters, DeadlinePoller sweeper) {
+    private Set<Integer> swept = Set.of();
+    private long sweptAt;
+    private long sweepPause = MIN_SWEEP_PAUSE_MILLIS;
+    private boolean awaitsSweep;
+
+    /** {@code loop} runs a task in the thread of the turn loop. */
+    RosterLinks(BatchingRosters rosters, Executor loop, ErrorHandler failures) {
         this.rosters = rosters;
-        this.sweeper = sweeper;
+        this.loop = loop;
+        this.failures = failures;
     }
 
     /** Notes that rosters may have moved, or were replaced. Any thread may call this method. */
@@ -44,11 +70,13 @@ final class RosterLinks {
         boolean wasOutdated = isOutdated;
         if (wasOutdated) {
             isOutdated = false;
-            sweeper.resetBackoff();
+            sweepPause = MIN_SWEEP_PAUSE_MILLIS;
         }
-        if (wasOutdated || sweeper.millisUntilNext(now) <= 0) {
-            sweeper.sweep(
-                    updateOwners(), now, reports -> forEach(link -> link.onSweep(reports.get(link.key), nextToken)));
+        if (wasOutdated || millisUntilSweep(now) <= 0) {
+            Set<Integer> own = updateOwners();
+            if (!own.equals(swept) || millisUntilSweep(now) <= 0) {
+                sweep(own, nextToken, now);
+            }
         }
         byKey.values().removeIf(link -> !link.isOwn() && link.isIdle());
     }
@@ -60,10 +88,6 @@ final class RosterLinks {
         }
     }
 
-    long millisUntilRefresh(long now) {
-        return sweeper.millisUntilNext(now);
-    }
-
     /** Returns the keys of the rosters that this instance owns. */
     private Set<Integer> updateOwners() {
         Set<Integer> own = rosters.own();
@@ -71,6 +95,38 @@ final class RosterLinks {
         forEach(link -> link.setOwn(own.contains(link.key)));
         return own;
     }
+
+    long millisUntilSweep(long now) {
+        return Math.max(sweepPause, awaitsSweep ? SWEEP_TIMEOUT_MILLIS : 0) - Math.abs(now - sweptAt);
+    }
+
+    private void sweep(Set<Integer> own, long nextToken, long now) {
+        swept = own;
+        sweptAt = now;
+        sweepPause = Math.min(MAX_SWEEP_PAUSE_MILLIS, 2 * sweepPause);
+        awaitsSweep = true;
+        rosters.sweep(own)
+                .whenCompleteAsync(
+                        (reports, failure) -> loop.execute(() -> onSweep(own, nextToken, reports, failure)),
+                        Runnable::run);
+    }
+
+    /** A roster that is not loaded has no report. */
+    private void onSweep(
+            Set<Integer> own, long nextToken, Map<Integer, SweepReport> reports, @Nullable Throwable failure) {
+        if (failure != null) {
+            sweepPause = MIN_SWEEP_PAUSE_MILLIS;
+            failures.handleError(failure);
+            return;
+        }
+        awaitsSweep = false;
+        if (reports.size() < own.size() || !reports.values().stream().allMatch(SweepReport::atHome)) {
+            sweepPause = MIN_SWEEP_PAUSE_MILLIS;
+        }
+        forEach(link -> link.onSweep(reports.get(link.key), nextToken));
+    }
+
+    // Questions to all links
 
     RosterLink of(RunningTurn<?> turn) {
         return Objects.requireNonNull(byKey.get(turn.rosterKey()));
@@ -95,7 +151,7 @@ final class RosterLinks {
                 called.add(link);
             }
         }
-        called.sort(Comparator.comparingLong(link -> link.forecast.nextCallAt()));
+        called.sort(Comparator.comparingLong(RosterLink::nextCallAt));
         return called;
     }
 
@@ -139,11 +195,11 @@ final class RosterLinks {
         return count;
     }
 
-    /** See {@link RosterForecast#advanceExtraRound}. */
+    /** Begins the extra rounds that are due. Returns the time of the next one. */
     long advanceExtraRounds(long now) {
         long next = Roster.NEVER;
         for (RosterLink link : byKey.values()) {
-            next = Math.min(next, link.forecast.advanceExtraRound(now));
+            next = Math.min(next, link.advanceExtraRound(now));
         }
         return next;
     }

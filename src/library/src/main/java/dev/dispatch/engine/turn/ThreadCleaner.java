@@ -30,7 +30,6 @@ final class ThreadCleaner {
     }
 
     void clear() {
-
         LocaleContextHolder.resetLocaleContext();
         Thread.currentThread().setContextClassLoader(classLoader);
         if (clearUser != null) {

@@ -1,74 +1,264 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.turn.pool.PoolLimit;
+import dev.dispatch.engine.turn.pool.PoolTicket;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
 
 /**
- * Runs the turns of one kind within its three limits: the number of {@linkplain TurnThreads threads}, the
- * {@linkplain PoolLimit connection pools} and the {@linkplain RateLimit rate}. It tells the {@link TurnLoop} how many
- * more turns fit. Only the thread of the loop calls it.
+ * Runs the turns of one kind on other threads, within three limits: the number of threads, the {@linkplain PoolLimit
+ * connection pools} and the {@linkplain RateLimit rate}. It tells the {@link TurnLoop} how many more turns fit, so that
+ * the others stay in their rosters.
+ *
+ * <p>Turns wait in one queue. Short turns share a few threads, because waking a thread costs more than such a turn.
+ * While turns are queued, the number of threads grows up to the limit of the kind.
+ *
+ * <p>Only the thread of the loop calls this class. The threads of turns run {@link #runQueued}.
  */
 final class TurnExecutor {
+    /** Threads are added if turns would stay in the queue for longer than this. */
+    private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     /** While turns wait for threads that can still be added, the number of threads grows at this interval. */
     private static final long GROW_MILLIS = 2;
 
+    /** The queue may hold this much work while all threads are busy, so that each exchange can carry more turns. */
+    private static final double QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final int MAX_QUEUED = 8_000;
+
+    /** A shorter turn probably only computes, so more threads than processors would not help. */
+    private static final long COMPUTING_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
+
+    private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
+    private static final int AVERAGED_TURNS = 64;
+
+    /** With each turn, the average covers this many more turns, up to {@link #AVERAGED_TURNS}. */
+    private static final double WINDOW_GROWTH = 0.1;
+
+    /** The wait for a save is short, because turns must go on without the store. */
+    private static final long MAX_SAVE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long SAVE_POLL_MILLIS = 2;
+
+    /** Turns that wait for a save. */
+    private record HeldTurns(List<? extends RunningTurn<?>> turns, BooleanSupplier mayBegin) {}
+
     private final WorkerKind<?> kind;
+    private final int maxThreads;
+    private final Executor threads;
     private final PoolLimit pools;
     private final @Nullable RateLimit<RunningTurn<?>> rate;
-    private final TurnThreads threads;
+    private final RosterLinks links;
+    private final LongSupplier nanoTime;
+    private final Runnable wakeLoop;
+    private final ThreadCleaner cleaner = new ThreadCleaner();
+
+    private final List<HeldTurns> held = new ArrayList<>();
+    private final Queue<RunningTurn<?>> queued = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger queuedCount = new AtomicInteger();
+    private final Queue<RunningTurn<?>> ended = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger busy = new AtomicInteger();
+
+    /** How many of the busy threads have not taken their first turn yet. */
+    private final AtomicInteger starting = new AtomicInteger();
+
+    private double nanosPerTurn = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /**
+     * Begins small, so the first guess and the slow first turns soon stop counting. Otherwise a new instance would
+     * fetch tiny batches for seconds.
+     */
+    private double averagedTurns = 2;
+
+    private long endedAt;
 
     /** Whether all threads were busy at some time since the last {@link #describeBottleneck}. */
     private boolean hasReachedLimit;
 
-    /** For {@code wakeLoop}, see {@link TurnThreads}. */
+    /**
+     * Starts no thread yet.
+     *
+     * @param rate null if the kind has none
+     * @param links count the turns that this instance has, or has asked for
+     * @param wakeLoop is called when a thread has no more turns, and when an attempt ends with an
+     *     {@linkplain RunningTurn#isUrgent urgent} result
+     */
     TurnExecutor(
             WorkerKind<?> kind,
-            Executor executor,
+            Executor threads,
             PoolLimit pools,
             @Nullable RateLimit<RunningTurn<?>> rate,
+            RosterLinks links,
+            LongSupplier nanoTime,
             Runnable wakeLoop) {
         this.kind = kind;
+        this.maxThreads = kind.settings().limit();
+        this.threads = threads;
         this.pools = pools;
         this.rate = rate;
-        this.threads = new TurnThreads(kind.settings().limit(), executor, pools, wakeLoop);
+        this.links = links;
+        this.nanoTime = nanoTime;
+        this.wakeLoop = wakeLoop;
     }
+
+    // The way of a turn
 
     void submit(List<? extends RunningTurn<?>> turns) {
         if (rate == null) {
-            threads.add(turns);
+            enqueue(turns);
         } else {
             rate.enqueue(turns);
         }
     }
 
-    /** Returns the next turn that has its result; null if there is none. */
-    @Nullable
-    RunningTurn<?> pollEnded(long now) {
-        return threads.pollEnded(now);
+    /**
+     * Requests the save of a roster, and holds these turns back until the store has the mark with this number. The
+     * store then knows that the turns begin. If one of them crashes all instances, the next load counts that crash.
+     */
+    void submitAfterSave(List<? extends RunningTurn<?>> turns, int roster, long number, Committer committer) {
+        long start = nanoTime.getAsLong();
+        committer.requestSave(kind.name(), roster);
+        held.add(new HeldTurns(
+                turns,
+                () -> committer.savedNumber(kind.name(), roster) >= number
+                        || committer.outage() != null
+                        || nanoTime.getAsLong() - start > MAX_SAVE_WAIT_NANOS));
+    }
+
+    private void enqueue(Collection<? extends RunningTurn<?>> turns) {
+        queued.addAll(turns);
+        queuedCount.addAndGet(turns.size());
+        if (busy.get() == 0 && !turns.isEmpty()) {
+            startThreads(1);
+        }
     }
 
     /**
-     * Starts the queued turns that the limits now allow. Returns the longest sleep until the next call, in
-     * milliseconds.
+     * Starts the waiting turns that the store and the limits now allow. Returns the longest sleep until the next call,
+     * in milliseconds.
      */
-    long startQueued(RosterLinks links, long now) {
+    long startWaiting(long now) {
+        submitSaved();
+        long untilSaved = held.isEmpty() ? Long.MAX_VALUE : SAVE_POLL_MILLIS;
         if (rate != null) {
-            threads.add(rate.release());
+            enqueue(rate.release());
         }
         pools.adjust(links.turnCount(), now);
         // Nothing wakes the loop when a thread goes on with a queued turn or a pipeline, or when a turn reaches a pool
-        boolean mustPoll = threads.hasQueued()
-                || (threads.busy() > 0
-                        && (kind.isPipelined()
-                                || pools.limit() < kind.settings().limit()));
-        boolean canGrow = threads.grow(now);
-        hasReachedLimit |= threads.busy() >= kind.settings().limit();
+        boolean mustPoll = !queued.isEmpty() || (busy.get() > 0 && (kind.isPipelined() || pools.limit() < maxThreads));
+        boolean canGrow = grow(now);
+        hasReachedLimit |= busy.get() >= maxThreads;
         if (canGrow) {
-            return GROW_MILLIS;
+            return Math.min(untilSaved, GROW_MILLIS);
         }
-        return mustPoll ? PoolLimit.ADJUST_MILLIS : Long.MAX_VALUE;
+        return mustPoll ? Math.min(untilSaved, PoolLimit.ADJUST_MILLIS) : untilSaved;
+    }
+
+    private void submitSaved() {
+        for (Iterator<HeldTurns> all = held.iterator(); all.hasNext(); ) {
+            HeldTurns some = all.next();
+            if (some.mayBegin().getAsBoolean()) {
+                all.remove();
+                submit(some.turns());
+            }
+        }
+    }
+
+    /**
+     * Gives each long turn a thread. Doubles the number of threads if short turns would wait for long, or if no turn
+     * has ended for long. Returns whether turns still wait for threads that can be added.
+     */
+    private boolean grow(long now) {
+        int count = queuedCount.get() - starting.get();
+        boolean isStalled = TimeUnit.MILLISECONDS.toNanos(Math.abs(now - endedAt)) > MAX_WAIT_NANOS;
+        int useful = nanosPerTurn < COMPUTING_NANOS && !isStalled ? Math.min(count, PROCESSORS - busy.get()) : count;
+        if (nanosPerTurn > MAX_WAIT_NANOS) {
+            startThreads(count);
+        } else if (count * nanosPerTurn > MAX_WAIT_NANOS || isStalled) {
+            startThreads(Math.min(Math.max(1, busy.get()), useful));
+        }
+        return busy.get() < maxThreads && queuedCount.get() > starting.get();
+    }
+
+    private void startThreads(int count) {
+        for (int i = 0; i < count && busy.get() < maxThreads; i++) {
+            threads.execute(this::runQueued);
+            busy.incrementAndGet(); // only now: the system may refuse another thread
+            starting.incrementAndGet();
+        }
+    }
+
+    /** The work of one thread: it takes turns until the queue is empty. */
+    private void runQueued() {
+        starting.decrementAndGet();
+        RunningTurn<?> turn = null;
+        try (PoolTicket ticket = pools.openTicket()) {
+            turn = takeQueued();
+            while (turn != null) {
+                RunningTurn<?> follower = run(turn, ticket);
+                turn = follower != null ? follower : takeQueued();
+            }
+        } finally {
+            if (turn != null) {
+                turn.control.abandon();
+            }
+            busy.decrementAndGet();
+            wakeLoop.run();
+            MDC.clear();
+        }
+    }
+
+    private @Nullable RunningTurn<?> takeQueued() {
+        RunningTurn<?> turn = queued.poll();
+        if (turn != null) {
+            queuedCount.decrementAndGet();
+        }
+        return turn;
+    }
+
+    /** Runs a turn or a message. Returns the next message of its pipeline; null if there is none. */
+    private @Nullable RunningTurn<?> run(RunningTurn<?> turn, @Nullable PoolTicket ticket) {
+        cleaner.clear();
+        boolean hasResult = turn.run(ticket);
+        if (ticket != null) {
+            ticket.endTurn();
+        }
+        if (!hasResult) {
+            return null;
+        }
+        RunningTurn<?> follower = turn.follow();
+        ended.add(turn);
+        if (follower == null && turn.isUrgent()) { // so one exchange carries the whole pipeline
+            wakeLoop.run();
+        }
+        return follower;
+    }
+
+    /** Returns the next turn that has its result; null if there is none. */
+    @Nullable
+    RunningTurn<?> pollEnded(long now) {
+        RunningTurn<?> turn = ended.poll();
+        // A pipeline counts as one turn, because the queue waits for all its messages
+        if (turn != null && !turn.result().continues()) {
+            turn.control.abandon(); // matters only if an error keeps the link from taking the result
+            endedAt = now;
+            nanosPerTurn += (turn.attemptNanos() - nanosPerTurn) / averagedTurns;
+            averagedTurns = Math.min(AVERAGED_TURNS, averagedTurns + WINDOW_GROWTH);
+        }
+        return turn;
     }
 
     /** Must be called after all queued turns were cancelled, so that they use up no slots of the rate. */
@@ -78,42 +268,42 @@ final class TurnExecutor {
         }
     }
 
+    // How many turns fit
+
+    /** How many more turns the loop may ask for. */
+    int capacity() {
+        return rate == null ? room() : Math.max(0, Math.min(room(), rate.capacity() - links.requestedTurns()));
+    }
+
     /** How many more turns the threads and their queue can take, whatever the rate allows. */
-    private int room(RosterLinks links) {
+    private int room() {
         return Math.max(0, pools.limit() + queueCapacity() - links.turnCount());
     }
 
-    /** How many more turns the loop may ask for. */
-    int capacity(RosterLinks links) {
-        return rate == null
-                ? room(links)
-                : Math.max(0, Math.min(room(links), rate.capacity() - links.requestedTurns()));
-    }
-
-    /** Whether the settings of the kind allow another attempt, even if the back pressure of a pool does not. */
-    boolean hasSpareThread(RosterLinks links) {
-        return rate == null && links.turnCount() < kind.settings().limit();
+    /** How many turns may wait for a thread. With a rate, none may, because the queue could become a burst. */
+    private int queueCapacity() {
+        return rate == null ? (int) Math.min(MAX_QUEUED, QUEUE_NANOS / nanosPerTurn) : 0;
     }
 
     /**
      * The most turns that one exchange may ask for. A request reserves capacity until its answer. So all rosters get
      * equal shares, and a roster that answers late does not delay the others.
      */
-    int share(int rosters) {
-        return (pools.limit() + queueCapacity()) / Math.max(1, rosters) + 1;
+    int share() {
+        return (pools.limit() + queueCapacity()) / Math.max(1, links.size()) + 1;
     }
 
-    /** With a rate, no turn may wait for a thread, because the queue could become a burst. */
-    private int queueCapacity() {
-        return rate == null ? threads.queueCapacity() : 0;
+    /** Whether the settings of the kind allow another attempt, even if the back pressure of a pool does not. */
+    boolean hasSpareThread() {
+        return rate == null && links.turnCount() < maxThreads;
     }
 
     /**
      * Reserves slots of the rate for the turns that are due by a time. Returns the longest sleep until the next call,
      * in milliseconds.
      */
-    long reserveRate(RosterLinks links, long dueBy, boolean takesTurns) {
-        return rate == null ? Long.MAX_VALUE : rate.reserve(links.hasDueTurns(dueBy), takesTurns && room(links) > 0);
+    long reserveRate(long dueBy, boolean takesTurns) {
+        return rate == null ? Long.MAX_VALUE : rate.reserve(links.hasDueTurns(dueBy), takesTurns && room() > 0);
     }
 
     /** How many turns may run at once now. */
@@ -122,7 +312,7 @@ final class TurnExecutor {
     }
 
     int busyThreads() {
-        return threads.busy();
+        return busy.get();
     }
 
     /** Names the setting that probably delays turns, for the log and the console. Returns null if none is known. */
@@ -136,8 +326,7 @@ final class TurnExecutor {
         }
         String prefix = "dispatch.workers." + kind.name();
         if (wasAtLimit) {
-            return "%d run at once; %s.limit can allow more"
-                    .formatted(kind.settings().limit(), prefix);
+            return "%d run at once; %s.limit can allow more".formatted(maxThreads, prefix);
         }
         if (rate != null && rate.isReached()) {
             return "they have reached their rate; %s.rate can allow more".formatted(prefix);

@@ -75,7 +75,6 @@ public final class TurnLoop<S> {
     private final RosterLinks links;
     private final ClusterTracker cluster;
     private final TurnExecutor executor;
-    private final UnrecordedTurns unrecorded;
     private final CallBudget callBudget;
     private final CrashHint crashHint;
     private final ExchangeRounds rounds = new ExchangeRounds();
@@ -130,13 +129,12 @@ public final class TurnLoop<S> {
         // Far from the tokens of other processes
         this.nextToken = client.instances().process().getMostSignificantBits() >>> 2;
         this.events = new Loop("workers-" + kind.name(), () -> BatchScope.call(this::step), RECHECK_MILLIS, errors);
-        this.links = new RosterLinks(client.rosters(), new DeadlinePoller(client.rosters(), events, errors));
+        this.links = new RosterLinks(client.rosters(), events, errors);
         this.cluster = new ClusterTracker(client, links, this::interrupt);
         PoolLimit poolLimit = new PoolLimit(kind.name(), pools, kind.settings().limit(), clock);
-        this.executor = new TurnExecutor(kind, threads, poolLimit, rate, events::wake);
+        this.executor = new TurnExecutor(kind, threads, poolLimit, rate, links, client.nanoTime(), events::wake);
         this.callBudget = new CallBudget(kind.settings().rate());
         this.crashHint = new CrashHint(kind);
-        this.unrecorded = new UnrecordedTurns(kind.name(), executor, client.nanoTime());
     }
 
     /** Does all that is due, and returns how long the loop may sleep, in milliseconds. */
@@ -150,7 +148,7 @@ public final class TurnLoop<S> {
         events.runTasks();
         long now = clock.millis();
         collectResults(now);
-        long sleep = Math.min(unrecorded.release(), executor.startQueued(links, now));
+        long sleep = executor.startWaiting(now);
         boolean mayFetch = cluster.checkGate() && !hasExchangeJustFailed(now);
         sleep = Math.min(sleep, mayFetch ? stepWhileOpen(now) : stepWhileClosed(now));
         hasStepFailed = false;
@@ -168,7 +166,7 @@ public final class TurnLoop<S> {
         if (Math.abs(now - activeAt) < 2 * MONITOR_MILLIS) { // a last update of the metrics sees that nothing runs
             sleep = Math.min(sleep, MONITOR_MILLIS - Math.abs(now - monitoredAt));
         }
-        return Math.min(sleep, links.millisUntilRefresh(now));
+        return Math.min(sleep, links.millisUntilSweep(now));
     }
 
     /**
@@ -207,8 +205,8 @@ public final class TurnLoop<S> {
         long nextExtraRoundAt = links.advanceExtraRounds(now);
         long dueBy = phase.isEnding() ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
         boolean takesTurns = phase.beginsAttempts() && !isKindPaused && !cluster.isSuspended();
-        int capacity = takesTurns ? executor.capacity(links) : 0;
-        int share = executor.share(links.size());
+        int capacity = takesTurns ? executor.capacity() : 0;
+        int share = executor.share();
         if (takesTurns) {
             capacity = fetchForCallers(capacity, share, now);
         }
@@ -219,7 +217,7 @@ public final class TurnLoop<S> {
             activeAt = !link.isIdle() || link.hasDueTurns(now) ? now : activeAt;
         }
         long next = Math.max(links.nextExchangeAfter(dueBy), phase.isEnding() ? now : rounds.nextRoundAt());
-        return Math.min(Math.min(next, nextExtraRoundAt) - now, executor.reserveRate(links, dueBy, takesTurns));
+        return Math.min(Math.min(next, nextExtraRoundAt) - now, executor.reserveRate(dueBy, takesTurns));
     }
 
     /** Fetches the attempts for which callers wait, and returns the capacity that is left. */
@@ -245,7 +243,7 @@ public final class TurnLoop<S> {
      */
     private boolean mayCallExceedCapacity() {
         // Calls also pull overdue turns forward, and those would use up the capacity for good
-        return executor.hasSpareThread(links)
+        return executor.hasSpareThread()
                 && !links.servesCaller()
                 && (callBudget.isAvailable() || !links.hasSkippedBacklog());
     }
@@ -260,7 +258,7 @@ public final class TurnLoop<S> {
         Exchange.Request request = Exchange.Request.of(cluster.processes(), limit, option -> switch (option) {
             case IN_MINORITY -> cluster.mayBeOutnumbered();
             // Suspects run one at a time, so that the next crash shows the culprit
-            case TAKES_SUSPECT -> link.forecast.hasSuspect() && !links.runsSuspect();
+            case TAKES_SUSPECT -> link.hasDueSuspect() && !links.runsSuspect();
             case AWAITS_STORE -> kind.settings().awaitStore();
             case AWAITS_CALLS -> committer != null && committer.outage() == null;
             case ONLY_CALLED -> !phase.takesScheduledTurns() && !phase.isEnding();
@@ -317,7 +315,7 @@ public final class TurnLoop<S> {
         link.completeExchange(exchange, answer, turns, clock.millis());
         crashHint.onAnswer(answer, links, clock.millis());
         if (answer.recordedAt() != 0 && committer != null) {
-            unrecorded.hold(turns, link.key, answer.recordedAt(), committer);
+            executor.submitAfterSave(turns, link.key, answer.recordedAt(), committer);
         } else {
             executor.submit(turns);
         }
