@@ -3,13 +3,14 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.worker.Workers;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Warns once if a kind reaches its limit right after a crash. Turns that each fit into the heap can fill it together,
  * and then crash each start. It warns at the hand-out, because a full heap may end the process without another line.
- * Only the thread of the {@link TurnLoop} calls it.
+ * Only the thread of the turn loop calls it.
  */
 final class CrashHint {
     /** The turns of several rosters reach the limit together, and only some of these rosters may know of the crash. */
@@ -17,32 +18,35 @@ final class CrashHint {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    private final WorkerKind<?> kind;
+    private final String kind;
+    private final int limit;
+    private final IntSupplier openAttempts;
     private long crashSeenAt;
     private boolean isDone;
 
-    CrashHint(WorkerKind<?> kind) {
+    CrashHint(String kind, int limit, boolean isRecurring, IntSupplier openAttempts) {
         this.kind = kind;
+        this.limit = limit;
+        this.openAttempts = openAttempts;
         // The store records the attempts of jobs without a crash too. A limit of 1 cannot be lowered
-        this.isDone = kind.isRecurring() || kind.settings().limit() == 1;
+        this.isDone = isRecurring || limit == 1;
     }
 
-    /** The links must already have the attempts of the answer. */
-    void onAnswer(Exchange.Answer answer, RosterLinks links, long now) {
+    /** The attempts of the answer must already count as open. */
+    void onAnswer(Exchange.Answer answer, long now) {
         if (isDone || answer.due().isEmpty()) {
             return;
         }
         if (followsCrash(answer)) {
             crashSeenAt = now;
         }
-        int limit = kind.settings().limit();
-        if (Math.abs(now - crashSeenAt) < WINDOW_MILLIS && links.turnCount() - links.requestedTurns() >= limit) {
+        if (Math.abs(now - crashSeenAt) < WINDOW_MILLIS && openAttempts.getAsInt() >= limit) {
             isDone = true;
             log.warn(
                     "After a crash or a kill, {} turns of {} begin at once. If an instance ran out of memory, lower dispatch.workers.{}.limit",
                     limit,
-                    kind.name(),
-                    kind.name());
+                    kind,
+                    kind);
         }
     }
 

@@ -5,8 +5,11 @@ import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.history.FailureGroup;
+import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.engine.turn.pool.PoolLimit;
 import dev.dispatch.grid.cluster.Instances;
@@ -14,37 +17,56 @@ import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.member.transport.BatchScope;
 import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.grid.time.Loop;
 import dev.dispatch.worker.Workers;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Drives the turns of one kind at this instance. A turn takes this path:
+ * Runs the turns and messages of one kind at this instance. No timer or thread belongs to a worker: its deadline is
+ * data in its roster. Each instance has such a loop for each kind, which serves the rosters that the instance owns.
+ *
+ * <p>The loop talks to a roster in <em>exchanges</em>. In one round trip, it delivers the results of earlier turns, and
+ * gets the turns that are due. A turn takes this path:
  *
  * <ol>
- *   <li>{@link #sendDueExchanges} asks each roster with a due worker for turns.
- *   <li>The roster marks the attempts as running; {@code WorkerRoster} describes that side. It answers when its backups
+ *   <li>The loop sleeps until the next deadline, or until a roster {@linkplain #watcher announces} an earlier one, for
+ *       example because a worker was enlisted.
+ *   <li>{@link #sendDueExchanges} asks each roster with a due worker for as many turns as this instance can take.
+ *   <li>The roster marks those workers as running, and gives each attempt a fencing token. It answers when its backups
  *       agree, so a turn begins only when the backups have the last result.
- *   <li>{@link #startTurns} passes each attempt to another thread. There, {@link RunningTurn#callWorker} is one whole
- *       execution: it reads the state, calls the worker, and computes the next deadline.
- *   <li>If the worker throws, {@link ScheduledTask#afterFailure} chooses the time of the retry, or gives up.
- *   <li>{@link #collectResults} buffers the result. The next exchange carries it to the roster, which commits it. A
- *       retry is only another deadline, so it begins at the first step.
+ *   <li>{@link #startTurns} passes each attempt to another thread. There, a {@link RunningTurn} reads the state, calls
+ *       the worker, and computes the next deadline, or the time of a retry.
+ *   <li>{@link #collectResults} buffers the result, and the next exchange carries it to the roster. The roster accepts
+ *       it only if the token is still that of the worker's present attempt. A retry is only another deadline, so it
+ *       begins at the first step. With a store, the {@code CommitLoop} saves the accepted result.
  * </ol>
  *
- * <p>A message takes the same path, but {@link MessageTask#afterFailure} chooses between a retry and a dead letter. If
- * a {@code call} waits for a thread, the next free thread goes to its worker, within the {@link CallBudget}.
+ * <p>A message takes the same path. If it comes from {@code Workers.call}, a caller waits for it. So it is
+ * {@linkplain #fetchForCallers fetched} ahead of a backlog, and its {@linkplain #publishEvents reply} goes out after
+ * the result is saved.
  *
- * <p>One thread runs all {@linkplain #step steps}, and sleeps in between until a deadline or an event. Any thread may
- * call the other methods that are not private. Durations use {@code Math.abs}, because the wall clock can step back.
+ * <p>A failover reschedules nothing. Each exchange names the processes of the cluster, and the roster ends the attempts
+ * of all others, so their turns are due again; see {@link #checkMembers}. A graceful stop moves the loop through its
+ * {@linkplain Phase phases}.
+ *
+ * <p>One thread runs all {@linkplain #step steps}, so the fields need no lock. Any thread may call the other methods
+ * that are not private, because they pass their work to that thread. Durations use {@code Math.abs}, because the wall
+ * clock can step back.
  */
 public final class TurnLoop<S> {
     private static final long RECHECK_MILLIS = 20;
@@ -63,35 +85,89 @@ public final class TurnLoop<S> {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
+    /**
+     * Where the loop is in its life.
+     *
+     * <pre>{@code
+     * NEW --> CALLS_ONLY --> RUNNING --> HANDOVER --> ENDING --> INTERRUPTED --> LAST_CALLS
+     *             ^                                     |
+     *             +-------------------------------------+
+     * }</pre>
+     *
+     * <p>The diagram shows the common transitions. A stop reaches {@link #ENDING} twice: first for the turns, and then
+     * for the calls of the last web requests.
+     */
+    private enum Phase {
+        /** The loop maintains its rosters, but runs nothing. A kind whose bean is missing here stays in this phase. */
+        NEW,
+        /** The application starts or stops. The loop handles only the mailboxes in which a {@code call} waits. */
+        CALLS_ONLY,
+        RUNNING,
+        /** The application has begun to stop, and turns go on while the rosters move away. */
+        HANDOVER,
+        /** No attempt begins. The running ones go on, and their results are still delivered. */
+        ENDING,
+        /** Like {@link #ENDING}, but the time for the running attempts is up. */
+        INTERRUPTED,
+        /** Like {@link #CALLS_ONLY}, but the stop may still make an attempt fail. */
+        LAST_CALLS;
+
+        boolean beginsAttempts() {
+            return this != NEW && !isEnding();
+        }
+
+        boolean takesScheduledTurns() {
+            return this == RUNNING || this == HANDOVER;
+        }
+
+        boolean isEnding() {
+            return this == ENDING || this == INTERRUPTED;
+        }
+
+        /** Whether an attempt may fail only because its instance stops. Such a failure does not count. */
+        boolean excusesFailures() {
+            return this == HANDOVER || this == LAST_CALLS || isEnding();
+        }
+    }
+
     private final WorkerKind<S> kind;
     private final ReplicatingClient client;
     private final @Nullable Committer committer;
-    private final TurnFactory<S> factory;
-    private final RosterEventHandler rosterEvents;
+    private final @Nullable StoredKeys keys;
     private final InstantSource clock;
     private final KindMetrics metrics;
     private final ErrorHandler errors;
-    private final Loop events;
+    private final RosterEventListener listener;
+    private final Loop thread;
     private final RosterLinks links;
-    private final ClusterTracker cluster;
     private final TurnExecutor executor;
-    private final CallBudget callBudget;
-    private final CrashHint crashHint;
     private final ExchangeRounds rounds = new ExchangeRounds();
+    private final CallBudget callBudget;
+    private final GiveUpLog giveUps;
+    private final CrashHint crashHint;
 
-    private LoopPhase phase = LoopPhase.NEW;
+    private Phase phase = Phase.NEW;
 
-    /** See {@link Exchange#isStopping}. A stop can be announced in any phase. */
+    /** Whether the exchanges say that this process is about to end. A stop can be announced in any phase. */
     private boolean isStopAnnounced;
 
-    private boolean hasStepFailed;
-
-    /** Each attempt has a fencing token, by which its roster recognizes the result. */
+    /** The fencing token of the next attempt, by which its roster recognizes the result. */
     private long nextToken;
 
+    private boolean hasStepFailed;
     private long activeAt;
     private long monitoredAt;
     private long exchangeFailedAt;
+
+    // The cluster, as the last step saw it
+
+    private Permit permit = Permit.PENDING;
+    private boolean isSuspended;
+    private Set<UUID> processes = Set.of();
+    private boolean isOutnumbered;
+    private long clockOffset;
+
+    // Shared with other threads
 
     private volatile Optional<Delay> delay = Optional.empty();
     private volatile boolean isKindPaused;
@@ -121,21 +197,27 @@ public final class TurnLoop<S> {
         this.kind = kind;
         this.client = client;
         this.committer = committer;
-        this.factory = new TurnFactory<>(kind, client, keys, clock);
-        this.rosterEvents = new RosterEventHandler(kind, client, committer, listener, errors);
+        this.keys = keys;
         this.clock = clock;
         this.metrics = metrics;
         this.errors = errors;
+        this.listener = listener;
         // Far from the tokens of other processes
         this.nextToken = client.instances().process().getMostSignificantBits() >>> 2;
-        this.events = new Loop("workers-" + kind.name(), () -> BatchScope.call(this::step), RECHECK_MILLIS, errors);
-        this.links = new RosterLinks(client.rosters(), events, errors);
-        this.cluster = new ClusterTracker(client, links, this::interrupt);
+        this.thread = new Loop("workers-" + kind.name(), () -> BatchScope.call(this::step), RECHECK_MILLIS, errors);
+        this.links = new RosterLinks(client.rosters(), thread, errors);
         PoolLimit poolLimit = new PoolLimit(kind.name(), pools, kind.settings().limit(), clock);
-        this.executor = new TurnExecutor(kind, threads, poolLimit, rate, links, client.nanoTime(), events::wake);
+        this.executor = new TurnExecutor(kind, threads, poolLimit, rate, links, client.nanoTime(), thread::wake);
         this.callBudget = new CallBudget(kind.settings().rate());
-        this.crashHint = new CrashHint(kind);
+        this.giveUps = new GiveUpLog(kind.name());
+        this.crashHint = new CrashHint(
+                kind.name(),
+                kind.settings().limit(),
+                kind.isRecurring(),
+                () -> links.turnCount() - links.requestedTurns());
     }
+
+    // One step
 
     /** Does all that is due, and returns how long the loop may sleep, in milliseconds. */
     long step() {
@@ -144,20 +226,21 @@ public final class TurnLoop<S> {
             links.forEach(RosterLink::resync);
             cancelQueued();
         }
-        hasStepFailed = true;
-        events.runTasks();
+        hasStepFailed = true; // stays true if this step throws
+        thread.runTasks(); // the answers and announcements of rosters, and the requests of other threads
         long now = clock.millis();
         collectResults(now);
         long sleep = executor.startWaiting(now);
-        boolean mayFetch = cluster.checkGate() && !hasExchangeJustFailed(now);
+        boolean mayFetch = checkGate() && !hasExchangeJustFailed(now);
         sleep = Math.min(sleep, mayFetch ? stepWhileOpen(now) : stepWhileClosed(now));
         hasStepFailed = false;
         return Math.max(1, sleep);
     }
 
+    /** The usual step: the gate is open, which means that this instance may change rosters. */
     private long stepWhileOpen(long now) {
-        cluster.checkMembers();
-        cluster.checkClock(now);
+        checkMembers();
+        checkClock(now);
         links.refresh(nextToken, now);
         monitor(now);
         long sleep = sendDueExchanges(now);
@@ -169,42 +252,21 @@ public final class TurnLoop<S> {
         return Math.min(sleep, links.millisUntilSweep(now));
     }
 
-    /**
-     * Results normally wait until the gate opens. But an instance that stops may never get its permit back, and its
-     * rosters can outlive it. So it delivers its results without asking for turns. That is as safe as an exchange that
-     * the network has delayed: the roster checks the tokens.
-     */
-    private long stepWhileClosed(long now) {
-        links.refreshLocally();
-        monitor(now);
-        boolean canDeliver = client.gate().hasEnoughInstances();
-        if (phase.isEnding() && !cluster.permit().isGranted() && canDeliver && !hasExchangeJustFailed(now)) {
-            links.forEach(link -> {
-                if (link.mustDeliver(now)) {
-                    send(link, null, now);
-                }
-            });
-        }
-        haveTurnsEnded |= phase.isEnding()
-                && cluster.permit().isDenied()
-                && (canDeliver ? links.areIdle() : links.turnCount() == 0);
-        return RECHECK_MILLIS;
-    }
-
-    private boolean hasExchangeJustFailed(long now) {
-        boolean isPending = cluster.permit().state() == Permit.State.PENDING;
-        return Math.abs(now - exchangeFailedAt) < (isPending ? PENDING_RETRY_MILLIS : RECHECK_MILLIS);
-    }
+    // The way of a turn
 
     /**
-     * Sends an exchange to each roster whose results or turns were due in the last round. Waiting callers go first, and
-     * then the earliest deadline. No exchange asks for more than its roster's share of the capacity. Returns the
-     * milliseconds until the next exchange is due.
+     * Sends an exchange to each roster that has due turns, or for which results are due. Waiting callers go first, and
+     * then the earliest deadline. Returns the milliseconds until the next exchange is due.
      */
     private long sendDueExchanges(long now) {
+        // An exchange costs about the same whatever it carries. So a busy kind batches them into rounds, and serves
+        // only what was due in the last round. A stopping instance does not wait for rounds
         long nextExtraRoundAt = links.advanceExtraRounds(now);
         long dueBy = phase.isEnding() ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
-        boolean takesTurns = phase.beginsAttempts() && !isKindPaused && !cluster.isSuspended();
+
+        // The loop asks only for the turns that its threads, connection pools and rate allow. A backlog stays in the
+        // rosters. No roster gets more than its share of that capacity
+        boolean takesTurns = phase.beginsAttempts() && !isKindPaused && !isSuspended;
         int capacity = takesTurns ? executor.capacity() : 0;
         int share = executor.share();
         if (takesTurns) {
@@ -220,46 +282,18 @@ public final class TurnLoop<S> {
         return Math.min(Math.min(next, nextExtraRoundAt) - now, executor.reserveRate(dueBy, takesTurns));
     }
 
-    /** Fetches the attempts for which callers wait, and returns the capacity that is left. */
-    private int fetchForCallers(int capacity, int share, long now) {
-        List<RosterLink> called = links.called(now);
-        if (called.isEmpty() || !mayCallsSkipBacklog()) {
-            return capacity;
-        }
-        if (capacity == 0 && mayCallExceedCapacity()) {
-            fetch(called.get(0), 1, true, now);
-        }
-        int left = capacity;
-        for (RosterLink link : called) {
-            if (left > 0 && callBudget.isAvailable()) {
-                left -= fetch(link, Math.min(left, share), link.maySkipBacklog(), now);
-            }
-        }
-        return left;
-    }
-
-    /**
-     * If turns wait for connections, one call at a time can still run, because calls have their own lane at the pool.
-     */
-    private boolean mayCallExceedCapacity() {
-        // Calls also pull overdue turns forward, and those would use up the capacity for good
-        return executor.hasSpareThread()
-                && !links.servesCaller()
-                && (callBudget.isAvailable() || !links.hasSkippedBacklog());
-    }
-
-    private boolean mayCallsSkipBacklog() {
-        return phase.takesScheduledTurns() && client.instances().allKnow(ProtocolFeature.CALLS_SKIP_BACKLOG);
-    }
-
     /** Sends an exchange with a request for turns, and returns how much of the capacity it has reserved. */
     private int fetch(RosterLink link, int capacity, boolean skipsBacklog, long now) {
         int limit = link.mayRequestTurns() ? capacity : 0;
-        Exchange.Request request = Exchange.Request.of(cluster.processes(), limit, option -> switch (option) {
-            case IN_MINORITY -> cluster.mayBeOutnumbered();
-            // Suspects run one at a time, so that the next crash shows the culprit
+        Exchange.Request request = Exchange.Request.of(processes, limit, option -> switch (option) {
+            // After a freeze, this instance must assume that it is on the smaller side of a split. Otherwise a caller's
+            // change here would win the merge against all that the other instances did meanwhile
+            case IN_MINORITY -> isOutnumbered || isSuspended;
+            // Workers that are suspected of crashing instances run one at a time, so the next crash shows the culprit
             case TAKES_SUSPECT -> link.hasDueSuspect() && !links.runsSuspect();
             case AWAITS_STORE -> kind.settings().awaitStore();
+            // A turn must not act on a state that a crash can undo. So it waits for the save of the call that has set
+            // its state, unless the store is away
             case AWAITS_CALLS -> committer != null && committer.outage() == null;
             case ONLY_CALLED -> !phase.takesScheduledTurns() && !phase.isEnding();
             case RECORDS_ATTEMPTS -> kind.isRecurring();
@@ -270,31 +304,30 @@ public final class TurnLoop<S> {
         return limit;
     }
 
-    /** Sends the buffered results to a roster, with a request for turns unless that is null. */
+    /** Sends the buffered results to a roster, with a request for turns unless that is null. Does not wait. */
     private void send(RosterLink link, Exchange.@Nullable Request request, long now) {
         Instances instances = client.instances();
         Placement here = new Placement(instances.self().id(), instances.self().name(), Instant.ofEpochMilli(now));
-        Exchange exchange = link.beginExchange(
-                here, instances, request, nextToken, cluster.permit().since(), isStopAnnounced);
-        nextToken += (request == null ? 0 : request.limit()) + 1;
+        Exchange exchange = link.beginExchange(here, instances, request, nextToken, permit.since(), isStopAnnounced);
+        nextToken += (request == null ? 0 : request.limit()) + 1; // reserves a token for each turn that may come
         client.rosters()
                 .exchange(link.key, exchange, watcher(link, exchange.firstToken()))
                 .whenCompleteAsync(
-                        (answer, failure) -> events.execute(() -> onAnswer(link, exchange, answer, failure)),
+                        (answer, failure) -> thread.execute(() -> onAnswer(link, exchange, answer, failure)),
                         Runnable::run);
     }
 
     private void onAnswer(RosterLink link, Exchange exchange, Exchange.Answer answer, @Nullable Throwable failure) {
         if (failure == null) {
-            rosterEvents.handle(
-                    link.key, answer.events()); // also of an answer that is dropped, since no other repeats them
+            // Also for an answer that is dropped below, because no other answer repeats its events
+            publishEvents(link.key, answer.events());
         }
         if (!link.awaitsAnswer(exchange)) {
             return; // a newer exchange has replaced it
         }
-        Permit permit = client.gate().permit();
-        boolean isLastDelivery = phase.isEnding() && permit.isDenied();
-        if (!permit.isGrantedSince(exchange.epoch()) && !isLastDelivery) {
+        Permit present = client.gate().permit();
+        boolean isLastDelivery = phase.isEnding() && present.isDenied();
+        if (!present.isGrantedSince(exchange.epoch()) && !isLastDelivery) {
             retryExchangeLater(link); // an instance was lost, so a backup that lacks this exchange may take over
         } else if (failure != null) {
             retryExchangeLater(link);
@@ -309,17 +342,24 @@ public final class TurnLoop<S> {
         exchangeFailedAt = clock.millis();
     }
 
+    private boolean hasExchangeJustFailed(long now) {
+        boolean isPending = permit.state() == Permit.State.PENDING;
+        return Math.abs(now - exchangeFailedAt) < (isPending ? PENDING_RETRY_MILLIS : RECHECK_MILLIS);
+    }
+
     private void startTurns(RosterLink link, Exchange exchange, Exchange.Answer answer) {
+        // A stop, a pause or a move may have come since the request. The next exchange then gives the turns back
         boolean takesTurns = !phase.isEnding() && !isKindPaused && link.isOwn();
-        List<RunningTurn<S>> turns = takesTurns ? factory.create(link, exchange, answer) : List.of();
+        List<RunningTurn<S>> turns = takesTurns ? createTurns(link, exchange, answer) : List.of();
         link.completeExchange(exchange, answer, turns, clock.millis());
-        crashHint.onAnswer(answer, links, clock.millis());
+        crashHint.onAnswer(answer, clock.millis());
         if (answer.recordedAt() != 0 && committer != null) {
+            // The store must first know that these attempts begin: they are runs of jobs, or they follow a crash
             executor.submitAfterSave(turns, link.key, answer.recordedAt(), committer);
         } else {
             executor.submit(turns);
         }
-        if (!answer.isAtHome()) {
+        if (!answer.isAtHome()) { // the roster has moved away, or is not loaded
             links.invalidate();
         }
         if (answer.awaitsSave() && kind.settings().awaitStore() && committer != null) {
@@ -327,9 +367,30 @@ public final class TurnLoop<S> {
         }
     }
 
+    private List<RunningTurn<S>> createTurns(RosterLink link, Exchange exchange, Exchange.Answer answer) {
+        List<RunningTurn<S>> turns = new ArrayList<>(answer.due().size());
+        for (WorkerSnapshot worker : answer.due()) {
+            WorkerEntry.Attempt attempt = WorkerEntry.of(worker).runningAttempt();
+            LongPredicate isKeyStored = prefetchKey(attempt.isRepeat() ? null : attempt.message());
+            RunningTurn<S> turn = new RunningTurn<>(
+                    kind, link.key, worker, link.attempts.withdrawn, isKeyStored, clock, client.nanoTime());
+            turn.hasSkippedBacklog =
+                    exchange.request() != null && exchange.request().skipsBacklog();
+            List<Envelope> further = answer.pipelines().get(worker.name());
+            if (further != null) {
+                turn.pipeline = createPipeline(link, exchange.firstToken(), further);
+            }
+            turns.add(turn);
+        }
+        return turns;
+    }
+
+    /** Takes the turns that have ended from their threads, and buffers their results for the next exchange. */
     private void collectResults(long now) {
         for (RunningTurn<?> turn = executor.pollEnded(now); turn != null; turn = executor.pollEnded(now)) {
             RosterLink link = links.of(turn);
+            // During a stop, a turn may fail only because its beans have stopped. The roster then gets the turn back
+            // without a result, so the failure uses up no attempt
             if (!turn.hasFailedUnexpectedly() || !phase.excusesFailures()) {
                 long nextTurnAt = turn.result().next().at();
                 link.addResult(turn, phase.isEnding() ? now : rounds.deliveryDeadline(nextTurnAt, now));
@@ -351,14 +412,17 @@ public final class TurnLoop<S> {
     }
 
     /**
-     * The roster keeps the watcher until the next exchange. So the watcher must not refer to the exchange, which holds
-     * all results.
+     * Each exchange leaves a watcher in its roster. Through it, the roster wakes this loop when a command changes what
+     * is due. Its methods run on the partition thread.
+     *
+     * <p>The roster keeps the watcher until the next exchange. So the watcher must not refer to the exchange, which
+     * holds all results.
      */
     private Exchange.Watcher watcher(RosterLink link, long tokenOfExchange) {
         return new Exchange.Watcher() {
             @Override
             public void dueAt(long time) {
-                events.execute(() -> {
+                thread.execute(() -> {
                     long now = clock.millis();
                     link.onAnnouncement(tokenOfExchange, time, now, rounds.planExtraRound(Math.max(time, now), now));
                 });
@@ -366,7 +430,7 @@ public final class TurnLoop<S> {
 
             @Override
             public void needsExchange() {
-                events.execute(() -> link.onExchangeNeeded(tokenOfExchange, clock.millis()));
+                thread.execute(() -> link.onExchangeNeeded(tokenOfExchange, clock.millis()));
             }
 
             @Override
@@ -379,12 +443,12 @@ public final class TurnLoop<S> {
             @Override
             public void withdrawn(long token) {
                 link.attempts.withdrawn.add(token); // at once, because Workers.pause may return before the next step
-                events.execute(link::cancelWithdrawn);
+                thread.execute(link::cancelWithdrawn);
             }
 
             @Override
             public boolean takesPipelines() {
-                return factory.usesPipelines();
+                return usesPipelines();
             }
 
             @Override
@@ -399,18 +463,328 @@ public final class TurnLoop<S> {
         };
     }
 
+    // Messages and calls
+
+    /**
+     * Fetches the attempts for which a {@code Workers.call} waits, ahead of any backlog, and returns the capacity that
+     * is left. The {@link CallBudget} keeps a flood of calls from starving that backlog.
+     */
+    private int fetchForCallers(int capacity, int share, long now) {
+        List<RosterLink> called = links.called(now);
+        if (called.isEmpty() || !mayCallsSkipBacklog()) {
+            return capacity;
+        }
+        if (capacity == 0 && mayCallExceedCapacity()) {
+            fetch(called.get(0), 1, true, now);
+        }
+        int left = capacity;
+        for (RosterLink link : called) {
+            if (left > 0 && callBudget.isAvailable()) {
+                left -= fetch(link, Math.min(left, share), link.maySkipBacklog(), now);
+            }
+        }
+        return left;
+    }
+
+    private boolean mayCallsSkipBacklog() {
+        return phase.takesScheduledTurns() && client.instances().allKnow(ProtocolFeature.CALLS_SKIP_BACKLOG);
+    }
+
+    /**
+     * If turns wait for connections, one call at a time can still run, because calls have their own lane at the pool.
+     */
+    private boolean mayCallExceedCapacity() {
+        // Calls also pull overdue turns forward, and those would use up the capacity for good
+        return executor.hasSpareThread()
+                && !links.servesCaller()
+                && (callBudget.isAvailable() || !links.hasSkippedBacklog());
+    }
+
+    /**
+     * Passes on what has happened in a roster: replies to calls, dead letters, turns that gave up, and follow-ups. A
+     * caller normally gets its reply from the save of the result. The listener sends a reply only if no such save will
+     * come soon, or if callers do not wait for the store.
+     */
+    private void publishEvents(int roster, RosterEvents events) {
+        if (events.equals(RosterEvents.NONE)) {
+            return;
+        }
+        giveUps.log(events);
+        try {
+            boolean savesSendReplies = committer != null
+                    && committer.outage() == null
+                    && client.properties().store().acknowledge() != Acknowledge.MEMORY;
+            listener.on(kind.name(), roster, savesSendReplies ? withoutReplies(events) : events);
+        } catch (RuntimeException e) {
+            errors.handleError(e); // the turns of the same answer must still begin
+        }
+    }
+
+    private static RosterEvents withoutReplies(RosterEvents events) {
+        return new RosterEvents(events.deadLetters(), events.gaveUp(), List.of(), events.hasFollowUps());
+    }
+
+    /**
+     * Begins to ask the store whether it has the idempotency key of a message, so that the attempt can drop a
+     * duplicate.
+     *
+     * <p>When the roster handed the message out, it lacked this key, and it forgets a key only when the store has it.
+     * Only this attempt can add keys of its worker. So any answer of the store from now on is right.
+     */
+    private LongPredicate prefetchKey(@Nullable Envelope envelope) {
+        String key = envelope == null ? null : envelope.message().key();
+        if (keys == null || envelope == null || key == null) {
+            return now -> false;
+        }
+        return keys.prefetch(kind.name(), envelope.name(), key);
+    }
+
+    /**
+     * Whether an attempt may go on with the further messages of its worker, without an exchange. Any thread may ask.
+     */
+    private boolean usesPipelines() {
+        return kind.isPipelined()
+                && Double.isInfinite(kind.settings().rate())
+                && !kind.settings().awaitStore()
+                && client.instances().allKnow(ProtocolFeature.PIPELINES);
+    }
+
+    private Pipeline createPipeline(RosterLink link, long tokenOfExchange, List<Envelope> messages) {
+        return new Pipeline(
+                messages.stream()
+                        .map(each -> new Pipeline.Item(each, prefetchKey(each)))
+                        .toList(),
+                // An older version may have joined meanwhile
+                () -> tokenOfExchange > link.pipelinesEndedUpTo && usesPipelines());
+    }
+
+    // Changes of the cluster
+
+    /** Wakes the loop, because the members, the gate or the owners of rosters may have changed. */
+    void noticeChange() {
+        links.invalidate();
+        thread.wake();
+    }
+
+    /**
+     * Reads the gate, and returns whether it is open. With a store, it closes when an instance is lost, until the
+     * survivors have replaced the member list. Running turns go on meanwhile. They are interrupted only if this
+     * instance may be the lost one, because another instance then repeats them.
+     */
+    private boolean checkGate() {
+        boolean suspends = client.gate().isSuspended();
+        if (suspends && !isSuspended) {
+            interrupt("Interrupted, as its instance was frozen");
+        }
+        Permit present = client.gate().permit();
+        if (present.isDenied() && !permit.isDenied()) {
+            interrupt("Interrupted, as its instance was no longer allowed to act");
+        }
+        if (suspends != isSuspended || present.since() != permit.since()) {
+            links.forEach(RosterLink::resync);
+        }
+        isSuspended = suspends;
+        permit = present;
+        return permit.isGranted() && client.gate().isOpen();
+    }
+
+    /**
+     * The turns' part of a failover. If processes have come or gone, this instance may own other rosters, and any
+     * roster may wait for the result of a lost process. So each roster gets an exchange with the new set of processes.
+     * That also replaces the exchanges in flight, which would wait some seconds for a lost backup.
+     */
+    private void checkMembers() {
+        Set<UUID> present = client.instances().processes();
+        if (!present.equals(processes)) {
+            processes = present;
+            isOutnumbered = client.instances().isOutnumbered();
+            links.forEach(RosterLink::resync);
+            links.invalidate();
+        }
+    }
+
+    /** Tells the rosters of a step of the wall clock, so that their holds and retries keep their lengths. */
+    private void checkClock(long now) {
+        long offset = now - TimeUnit.NANOSECONDS.toMillis(client.nanoTime().getAsLong());
+        if (Math.abs(offset - clockOffset) > Exchange.MIN_CLOCK_STEP_MILLIS) {
+            clockOffset = offset;
+            links.forEach(RosterLink::resync);
+        }
+    }
+
+    /**
+     * The step while the gate is closed, or just after a failed exchange. No turn is fetched, and results normally
+     * wait.
+     *
+     * <p>But an instance that stops may never get its permit back, and its rosters can outlive it. So it delivers its
+     * results without asking for turns. That is as safe as an exchange that the network has delayed: the roster checks
+     * the tokens.
+     */
+    private long stepWhileClosed(long now) {
+        links.refreshLocally();
+        monitor(now);
+        boolean canDeliver = client.gate().hasEnoughInstances();
+        if (phase.isEnding() && !permit.isGranted() && canDeliver && !hasExchangeJustFailed(now)) {
+            links.forEach(link -> {
+                if (link.mustDeliver(now)) {
+                    send(link, null, now);
+                }
+            });
+        }
+        haveTurnsEnded |=
+                phase.isEnding() && permit.isDenied() && (canDeliver ? links.areIdle() : links.turnCount() == 0);
+        return RECHECK_MILLIS;
+    }
+
+    /** Gives back the turns that have not begun. */
+    private void cancelQueued() {
+        links.forEach(RosterLink::cancelQueued);
+        executor.dropCancelled();
+    }
+
+    private void interrupt(String reason) {
+        cancelQueued();
+        links.forEach(link -> link.interrupt(reason));
+    }
+
+    // Start and stop, in their order
+
+    void start() {
+        thread.start();
+    }
+
+    /** Replaces {@link #start} in a simulation, which calls {@link #step} soon after each call of {@code stepSoon}. */
+    void simulate(Runnable stepSoon) {
+        thread.simulate(stepSoon);
+    }
+
+    /**
+     * Handles only the mailboxes in which a {@code call} waits. For the time before {@link #takeTurns}, and after the
+     * turns have ended.
+     */
+    public void answerCallsOnly() {
+        thread.execute(() -> {
+            phase = phase == Phase.INTERRUPTED ? Phase.LAST_CALLS : Phase.CALLS_ONLY;
+            haveTurnsEnded = false;
+        });
+    }
+
+    /** Begins to take all turns, when the application is ready. Also follows the restart of a test's context. */
+    void takeTurns() {
+        thread.execute(() -> {
+            if (!phase.isEnding()) { // an aborted start is final, even if the application then gets ready
+                phase = Phase.RUNNING;
+            }
+            links.forEach(RosterLink::flush); // repeats the turns that failed while the context was stopped
+            links.forEach(RosterLink::resync);
+        });
+    }
+
+    /** Tells the rosters that this process is about to end, so that a kill from now on counts as no crash. */
+    public void announceStop() {
+        thread.execute(() -> {
+            isStopAnnounced = true;
+            links.forEach(RosterLink::syncIfBusy);
+        });
+    }
+
+    /**
+     * Notes that the application has begun to stop. Turns go on while the rosters move to other instances, but may now
+     * fail because their beans have stopped. Such a failure does not count, and the next owner repeats the turn.
+     */
+    public void beginStop() {
+        thread.execute(() -> phase = switch (phase) {
+            case RUNNING -> Phase.HANDOVER;
+            case CALLS_ONLY -> Phase.LAST_CALLS;
+            default -> phase;
+        });
+    }
+
+    /** Begins no more turns. Running turns go on, and their results are still delivered. */
+    public void endTurns() {
+        thread.execute(() -> {
+            if (!phase.isEnding()) {
+                phase = Phase.ENDING;
+            }
+            links.forEach(RosterLink::flush);
+            cancelQueued();
+        });
+    }
+
+    /** Whether, after {@link #endTurns}, all turns have ended, and their rosters have the results. */
+    public boolean haveTurnsEnded() {
+        return haveTurnsEnded;
+    }
+
+    /** Interrupts the turns that still run, because their time is up. Other instances repeat them. */
+    public void interruptTurns() {
+        thread.execute(() -> {
+            phase = Phase.INTERRUPTED;
+            isStopAnnounced = true; // so a turn that ignores its interrupt counts as no crash
+            interrupt("Interrupted, as its instance stopped");
+        });
+    }
+
+    /** Notes that Spring starts the context again, as it does for tests. Must precede the next {@link #takeTurns}. */
+    public void cancelStop() {
+        thread.execute(() -> {
+            isStopAnnounced = false;
+            metrics.resume(clock.millis());
+        });
+    }
+
+    /** Whether this instance owns no rosters, and has delivered the results of all its turns. */
+    public boolean isIdle() {
+        return isIdle;
+    }
+
+    void stop() {
+        thread.stop();
+    }
+
+    // What operators do and see
+
+    /**
+     * Begins no attempt during a pause of the kind, in any phase. Null ends the pause. Only one thread at a time may
+     * call this method.
+     */
+    public void setPause(@Nullable KindPause pause) {
+        metrics.setPause(pause);
+        if (isKindPaused != (pause != null)) {
+            isKindPaused = pause != null;
+            log.info(
+                    isKindPaused ? "The kind {} is paused; its turns and messages wait" : "The kind {} is resumed",
+                    kind.name());
+            thread.execute(() -> {
+                cancelQueued();
+                metrics.resume(clock.millis());
+            });
+        }
+    }
+
+    /** Once a second, enforces the timeouts of exchanges and turns, and measures how late the turns are. */
     private void monitor(long now) {
         if (Math.abs(now - monitoredAt) >= MONITOR_MILLIS) {
             monitoredAt = now;
             links.forEach(link -> link.enforceTimeouts(now));
             if (isKindPaused) {
-                metrics.resume(now);
+                metrics.resume(now); // turns that wait on purpose are not late
             }
             long waitMillis = links.sampleLongestWait(now);
             String bottleneck = describeBottleneck();
             metrics.report(executor.busyThreads(), waitMillis, bottleneck, now);
             delay = findDelay(waitMillis, bottleneck);
         }
+    }
+
+    /** Says what may delay due turns; null if nothing is known, or if the delay is intended. */
+    private @Nullable String describeBottleneck() {
+        if (!phase.takesScheduledTurns() || permit.isDenied()) {
+            return null;
+        }
+        return client.gate().hasEnoughInstances()
+                ? executor.describeBottleneck()
+                : client.gate().shortage();
     }
 
     private Optional<Delay> findDelay(long backlogMillis, @Nullable String bottleneck) {
@@ -429,138 +803,8 @@ public final class TurnLoop<S> {
         return delay;
     }
 
-    /** See {@link KindMetrics#failedCalls}. */
+    /** The calls that have failed here in the last hour, grouped by their cause. */
     public List<FailureGroup> failedCalls() {
         return metrics.failedCalls(clock.millis()).toList();
-    }
-
-    /** Says what may delay due turns; null if nothing is known, or if the delay is intended. */
-    private @Nullable String describeBottleneck() {
-        if (!phase.takesScheduledTurns() || cluster.permit().isDenied()) {
-            return null;
-        }
-        return client.gate().hasEnoughInstances()
-                ? executor.describeBottleneck()
-                : client.gate().shortage();
-    }
-
-    private void cancelQueued() {
-        links.forEach(RosterLink::cancelQueued);
-        executor.dropCancelled();
-    }
-
-    private void interrupt(String reason) {
-        cancelQueued();
-        links.forEach(link -> link.interrupt(reason));
-    }
-
-    /**
-     * Begins no attempt during a pause of the kind, in any phase. Null ends the pause. Only one thread at a time may
-     * call this method.
-     */
-    public void setPause(@Nullable KindPause pause) {
-        metrics.setPause(pause);
-        if (isKindPaused != (pause != null)) {
-            isKindPaused = pause != null;
-            log.info(
-                    isKindPaused ? "The kind {} is paused; its turns and messages wait" : "The kind {} is resumed",
-                    kind.name());
-            events.execute(() -> {
-                cancelQueued();
-                metrics.resume(clock.millis());
-            });
-        }
-    }
-
-    /** Wakes the loop, because the members, the gate or the owners of rosters may have changed. */
-    void noticeChange() {
-        links.invalidate();
-        events.wake();
-    }
-
-    /** Replaces {@link #start}; see {@link Loop#simulate}. */
-    void simulate(Runnable stepSoon) {
-        events.simulate(stepSoon);
-    }
-
-    // The life cycle, in its order
-
-    void start() {
-        events.start();
-    }
-
-    /**
-     * Handles only the mailboxes in which a {@code call} waits. For the time before {@link #takeTurns}, and after the
-     * turns have ended.
-     */
-    public void answerCallsOnly() {
-        events.execute(() -> {
-            phase = phase.answerCallsOnly();
-            haveTurnsEnded = false;
-        });
-    }
-
-    void takeTurns() {
-        events.execute(() -> {
-            phase = phase.takeTurns();
-            links.forEach(RosterLink::flush); // repeats the turns that failed while the context was stopped
-            links.forEach(RosterLink::resync);
-        });
-    }
-
-    /** Tells the rosters that this process is about to end, so that a kill from now on counts as no crash. */
-    public void announceStop() {
-        events.execute(() -> {
-            isStopAnnounced = true;
-            links.forEach(RosterLink::syncIfBusy);
-        });
-    }
-
-    /**
-     * Notes that the application has begun to stop. Turns go on, but may now fail because their beans have stopped.
-     * Such a failure does not count, and the next owner repeats the turn.
-     */
-    public void beginStop() {
-        events.execute(() -> phase = phase.beginStop());
-    }
-
-    /** Begins no more turns. Running turns go on, and their results are still delivered. */
-    public void endTurns() {
-        events.execute(() -> {
-            phase = phase.endTurns();
-            links.forEach(RosterLink::flush);
-            cancelQueued();
-        });
-    }
-
-    /** Interrupts the turns that still run, because this instance stops. */
-    public void interruptTurns() {
-        events.execute(() -> {
-            phase = phase.interruptTurns();
-            isStopAnnounced = true; // so a turn that ignores its interrupt counts as no crash
-            interrupt("Interrupted, as its instance stopped");
-        });
-    }
-
-    /** Notes that Spring starts the context again, as it does for tests. Must precede the next {@link #takeTurns}. */
-    public void cancelStop() {
-        events.execute(() -> {
-            isStopAnnounced = false;
-            metrics.resume(clock.millis());
-        });
-    }
-
-    /** Whether, after {@link #endTurns}, all turns have ended, and their rosters have the results. */
-    public boolean haveTurnsEnded() {
-        return haveTurnsEnded;
-    }
-
-    /** Whether this instance owns no rosters, and has delivered the results of all its turns. */
-    public boolean isIdle() {
-        return isIdle;
-    }
-
-    void stop() {
-        events.stop();
     }
 }
