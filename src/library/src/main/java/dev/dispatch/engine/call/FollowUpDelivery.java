@@ -10,7 +10,6 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.turn.EffectsCollector;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.Workers;
@@ -102,7 +101,7 @@ public record FollowUpDelivery(Function<String, @Nullable KindConnection<?>> kin
         }
         for (Message first : firstMessages) {
             KeyCheck key = first.key() == null ? KeyCheck.NONE : client.checkKey(first, 0);
-            NewWorker successor = EffectsCollector.successor(client.kind(), first.name(), clock.millis());
+            NewWorker successor = client.kind().successor(first.name(), clock.millis());
             client.change(first.name(), new MessageCommand.PassOn(first, key, successor, clock.millis()));
         }
         return Progress.ADVANCED;

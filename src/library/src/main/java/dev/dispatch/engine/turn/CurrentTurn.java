@@ -38,6 +38,16 @@ public final class CurrentTurn {
         return TurnRequests.BYTES_IN_PROCESS.sum();
     }
 
+    /**
+     * Notes that advice tries a method of a worker or a job with these arguments, and may replace some of them. Returns
+     * a task that undoes the try; null if the last argument is no turn of Dispatch.
+     */
+    public static @Nullable Runnable beginTry(@Nullable Object[] arguments) {
+        return arguments.length > 0 && arguments[arguments.length - 1] instanceof RunningTurn<?> turn
+                ? turn.requests.beginTry(arguments)
+                : null;
+    }
+
     static void enter(RunningTurn<?> turn) {
         TURN.set(turn);
     }

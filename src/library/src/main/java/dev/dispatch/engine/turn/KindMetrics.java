@@ -12,10 +12,15 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,9 +65,9 @@ final class KindMetrics {
     private long resumedAt;
 
     /** {@code workers} counts the workers in the rosters of this instance. */
-    KindMetrics(Meters meters, WorkerKind<?> kind, Supplier<RosterCount> workers) {
+    KindMetrics(Meters meters, String kind, boolean isRecurring, boolean receives, Supplier<RosterCount> workers) {
         this.meters = meters;
-        this.kind = kind.name();
+        this.kind = kind;
         this.scan = new SharedScan<>(workers, System::nanoTime);
 
         this.completed = turns("completed");
@@ -71,22 +76,22 @@ final class KindMetrics {
                 "dispatch.workers.timeouts",
                 "Attempts that have ended here after their timeout, with any outcome",
                 "kind",
-                this.kind);
-        this.skipped = (kind.isRecurring() ? meters : Meters.NONE)
+                kind);
+        this.skipped = (isRecurring ? meters : Meters.NONE)
                 .counter(
                         "dispatch.recurring.skipped",
                         "Runs of recurring jobs that have used up their attempts here",
                         "kind",
-                        this.kind);
-        this.handledGiveUps = (kind.isRecurring() ? Meters.NONE : meters)
+                        kind);
+        this.handledGiveUps = (isRecurring ? Meters.NONE : meters)
                 .counter(
                         "dispatch.workers.handled.give.ups",
                         "Turns that have used up their attempts, and that a GiveUpHandler has ended here",
                         "kind",
-                        this.kind);
-        this.failedCalls = (kind.receives() ? meters : Meters.NONE)
-                .counter("dispatch.messages.failed.calls", "Failed calls here, without rejections", "kind", this.kind);
-        if (kind.receives()) {
+                        kind);
+        this.failedCalls = (receives ? meters : Meters.NONE)
+                .counter("dispatch.messages.failed.calls", "Failed calls here, without rejections", "kind", kind);
+        if (receives) {
             for (TurnResult.Outcome outcome : TurnResult.Outcome.values()) {
                 messages.put(outcome, messages(outcome));
             }
@@ -183,13 +188,11 @@ final class KindMetrics {
     }
 
     /** Counts a delivered result if it fails a call. Such a failure leaves no failing worker and no dead letter. */
-    void countIfFailedCall(RunningTurn<?> turn, long now) {
-        Message message = turn.message();
-        TurnResult result = turn.result();
+    void countIfFailedCall(@Nullable Message message, TurnResult result, long now) {
         boolean isCall = message != null && message.caller() != null;
         if (isCall && result.outcome() == TurnResult.Outcome.GAVE_UP && !result.isRejection()) {
             failedCalls.run();
-            FailureGroup call = new FailureGroup(result.cause(), 1, turn.name(), result.failure(), now, now);
+            FailureGroup call = new FailureGroup(result.cause(), 1, result.name(), result.failure(), now, now);
             causesOfFailedCalls = FailureGroup.join(Stream.concat(failedCalls(now), Stream.of(call))).stream()
                     .sorted(Comparator.comparingLong(FailureGroup::lastAt).reversed())
                     .limit(MAX_CAUSES)
@@ -202,23 +205,25 @@ final class KindMetrics {
         return causesOfFailedCalls.stream().filter(each -> now - each.lastAt() < KEEP_CAUSE_MILLIS);
     }
 
-    void count(RunningTurn<?> turn, long now) {
-        TurnResult.Outcome outcome = turn.result().outcome();
-        if (turn.isMessage()) {
-            messages.getOrDefault(outcome, nanos -> {}).accept(turn.nanos());
+    void countAttempt(TurnResult result, boolean isMessage, long tookNanos, long lateMillis) {
+        TurnResult.Outcome outcome = result.outcome();
+        if (isMessage) {
+            messages.getOrDefault(outcome, nanos -> {}).accept(tookNanos);
         } else if (outcome != TurnResult.Outcome.POSTPONED) {
-            (turn.result().isFailure() ? failed : completed).accept(turn.nanos());
+            (result.isFailure() ? failed : completed).accept(tookNanos);
         }
         if (outcome == TurnResult.Outcome.SKIPPED) {
             skipped.run();
         }
-        if (turn.handledFailure() != null) {
-            handledGiveUps.run();
-        }
-        maxLatenessSinceReport = Math.max(maxLatenessSinceReport, turn.lateness(now));
-        if (turn.isTimedOut()) {
-            timeouts.run();
-        }
+        maxLatenessSinceReport = Math.max(maxLatenessSinceReport, lateMillis);
+    }
+
+    void countHandledGiveUp() {
+        handledGiveUps.run();
+    }
+
+    void countTimeout() {
+        timeouts.run();
     }
 
     /**
@@ -242,6 +247,38 @@ final class KindMetrics {
         if (late > LATE_MILLIS && Math.abs(now - warnedAt) > WARN_MILLIS && bottleneck != null) {
             warnedAt = now;
             log.warn("Turns of {} are {} s late: {}", kind, late / 1_000, bottleneck);
+        }
+    }
+
+    /**
+     * Lets the gauges of one scrape share one scan. Micrometer does not say when a scrape begins. So a new scan runs
+     * when a gauge asks a second time, or when the last scan is a second old. Thread-safe.
+     */
+    static final class SharedScan<T> {
+        private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+        private final Supplier<T> scan;
+        private final LongSupplier nanoTime;
+        private final Set<String> served = new HashSet<>();
+
+        /** Also keeps a failure, so that a scrape waits for one timeout at most. */
+        private @Nullable CompletableFuture<T> result;
+
+        private long scannedAt;
+
+        SharedScan(Supplier<T> scan, LongSupplier nanoTime) {
+            this.scan = scan;
+            this.nanoTime = nanoTime;
+        }
+
+        synchronized T read(String gauge) {
+            if (result == null || served.contains(gauge) || nanoTime.getAsLong() - scannedAt >= MAX_AGE_NANOS) {
+                served.clear();
+                result = CompletableFuture.supplyAsync(scan, Runnable::run);
+                scannedAt = nanoTime.getAsLong();
+            }
+            served.add(gauge);
+            return result.join();
         }
     }
 }

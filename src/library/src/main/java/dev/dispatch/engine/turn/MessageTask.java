@@ -130,7 +130,7 @@ final class MessageTask<S> implements TurnTask<S> {
     @Override
     public S call(S state, RunningTurn<S> turn) throws Exception {
         isReadingState = false;
-        turn.addArgument(Objects.requireNonNull(decoded), this::decode);
+        turn.requests.addArgument(Objects.requireNonNull(decoded), this::decode);
         return kind.receiver().receive(state, decoded, turn);
     }
 
@@ -145,7 +145,7 @@ final class MessageTask<S> implements TurnTask<S> {
             return timing.afterUpdate(present, entry.lastDueAt(), now);
         }
         // A deploy has changed the schedule, and the review may never find a busy receiver at rest
-        return ScheduleReview.afterDeploy(worker.name(), entry, attempt.dueAt(), timing, now);
+        return WorkerKind.afterDeploy(worker.name(), entry, attempt.dueAt(), timing, now);
     }
 
     private boolean hasChangedSchedule(S after) {

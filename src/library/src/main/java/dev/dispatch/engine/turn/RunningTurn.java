@@ -3,7 +3,11 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.model.value.FollowUp;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.TurnEffects;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
@@ -27,12 +31,16 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of a {@link TurnTask}. {@link #callWorker} reads the state, calls the worker, and computes the result:
- * the new state with its deadline, or the time of the retry. The worker sees this object as its {@link Turn}.
+ * One attempt of a worker's turn or message. {@link #callWorker} reads the state from its JSON, calls the application's
+ * code, and computes the result: the new state with its next deadline, the end of the worker, or the time of a retry.
+ * The {@link TurnTask} has the rules that differ between a scheduled turn and a message.
+ *
+ * <p>The attempt changes no roster. The worker sees this object as its {@link Turn}, but what it asks for is only
+ * collected, and becomes part of the result. The {@link TurnLoop} carries that result to the roster, which accepts all
+ * of it or nothing.
  *
  * <p>The attempt runs in one thread. Other threads stop it through its {@link #control}. If the attempt has a
  * {@link Pipeline}, {@link #follow} creates one more object of this class for each further message.
@@ -64,7 +72,6 @@ final class RunningTurn<S> implements Turn {
     private final InstantSource clock;
     private final LongSupplier nanoTime;
     private final TurnTask<S> task;
-    private final List<TryArgument> arguments = new ArrayList<>(2);
     private @Nullable String id;
     private @Nullable String traceId;
     private volatile @Nullable PoolTicket poolTicket;
@@ -117,6 +124,8 @@ final class RunningTurn<S> implements Turn {
                 entry.isReceiving() ? new MessageTask<>(kind, worker, isKeyStored) : new ScheduledTask<>(kind, worker);
     }
 
+    // The attempt
+
     /**
      * Runs the attempt and sets its result, or returns false if it was cancelled. An exception of the worker becomes
      * part of the result.
@@ -142,61 +151,33 @@ final class RunningTurn<S> implements Turn {
         return true;
     }
 
-    /**
-     * Begins the next message of the pipeline, and notes that in the result of this one. The same thread must then
-     * {@link #run} the returned object. Returns null if the attempt is over.
-     */
-    @Nullable
-    RunningTurn<S> follow() {
-        Pipeline.Item next = pipeline != null && keepsCourse() ? pipeline.next(nanos - lookupNanos) : null;
-        if (next == null || !control.beginNext(token(), withdrawn, clock.millis())) {
-            return null;
-        }
-        WorkerEntry after = entry.continuedWith(next.envelope(), attempt, result());
-        WorkerSnapshot same =
-                new WorkerSnapshot(name(), after, worker.enlistedAt(), worker.turns(), worker.nextTurnAt(), 0, null);
-        RunningTurn<S> follower =
-                new RunningTurn<>(kind, rosterKey, same, withdrawn, next.isKeyStored(), clock, nanoTime, first);
-        follower.pipeline = pipeline;
-        follower.hasSkippedBacklog = hasSkippedBacklog;
-        follower.earlierNanos = attemptNanos();
-        result = result().continued();
-        return follower;
-    }
-
-    /**
-     * Whether the result has removed its message, and has left the schedule alone. Otherwise the roster decides what is
-     * next.
-     */
-    private boolean keepsCourse() {
-        TurnResult last = result();
-        return last.outcome() == Outcome.COMPLETED
-                ? last.next().equals(entry.deadline(attempt.dueAt()))
-                : last.outcome() == Outcome.DUPLICATE || last.isRejection();
-    }
-
     /** Calls the worker and sets the result. Returns why the attempt failed; null if it did not. */
     @Nullable
     CauseChain callWorker(@Nullable String ownTraceId) {
         wasAttempted = true;
         traceId = ownTraceId;
         try {
+            // The worker is not called at all if, for example, its message is a duplicate
             Ending early = task.prepare(control.beganAt());
             lookupNanos = pipeline == null ? 0 : nanoTime.getAsLong() - startNanos;
             if (early != null) {
                 end(early, null, null);
             } else {
                 Decoded<S> before = kind.codec().read(entry.state());
-                addArgument(
+                requests.addArgument(
                         before.state(), () -> kind.codec().read(entry.state()).state());
                 succeed(before, task.call(before.state(), this));
             }
-        } catch (Throwable failure) {
+        } catch (Throwable failure) { // also an Error, because the roster must learn how each attempt has ended
             fail(CauseChain.of(failure));
         }
         return failedWith;
     }
 
+    /**
+     * Computes the result after the worker has returned. The next deadline is the one that the worker has asked for, or
+     * else that of its schedule. If the state cannot be written, or the schedule throws, the attempt fails after all.
+     */
     private void succeed(Decoded<S> before, @Nullable S after) {
         long now = clock.millis();
         byte[] state;
@@ -214,9 +195,64 @@ final class RunningTurn<S> implements Turn {
                     : task.nextDeadline(after, now);
             ending = new Ending(Outcome.COMPLETED, next, "");
         }
-        end(ending, state, EffectsCollector.collect(kind, name(), task, requests, now));
+        end(ending, state, collectEffects(now));
     }
 
+    /**
+     * Writes the state of a finished worker. Unless a caller waits for that state, a failure is no reason to repeat the
+     * work.
+     */
+    private byte @Nullable [] lastState(S after, Decoded<S> before) {
+        try {
+            return kind.write(after, before);
+        } catch (IllegalArgumentException e) {
+            Message message = message();
+            if (message != null && message.caller() != null) {
+                throw e;
+            }
+            kind.observer()
+                    .failures()
+                    .log(
+                            name(),
+                            "has finished the worker, but its last state is not kept: "
+                                    + CauseChain.of(e).message());
+            return null;
+        }
+    }
+
+    /** Collects what a successful attempt commits besides its state. Returns null if there is nothing. */
+    private @Nullable TurnEffects collectEffects(long now) {
+        List<OutboxRow> rows = requests.close();
+        UsedKey key = task.usedKey(now);
+        NewWorker successor = requests.finishes ? kind.successor(name(), now) : null;
+        return rows.isEmpty() && key == null && successor == null
+                ? null
+                : new TurnEffects(followUps(rows), key, successor);
+    }
+
+    /**
+     * Gives an id to each change of {@code afterTurn}. The ids are the same in each attempt. So a target can drop the
+     * repeat if both sides of a split have taken the turn.
+     */
+    private List<FollowUp> followUps(List<OutboxRow> rows) {
+        List<FollowUp> followUps = new ArrayList<>(rows.size());
+        for (OutboxRow row : rows) {
+            String source = String.join(
+                    "\n",
+                    task.identity(),
+                    Integer.toString(followUps.size()),
+                    row.operation().name(),
+                    row.roster().kind(),
+                    row.name());
+            followUps.add(new FollowUp(StableId.of(source), name(), row));
+        }
+        return followUps;
+    }
+
+    /**
+     * Computes the result after an exception. The worker keeps its old state, and its follow-ups are dropped. The task
+     * chooses between a retry and giving up.
+     */
     private void fail(CauseChain causes) {
         failedWith = causes;
         requests.close();
@@ -228,6 +264,7 @@ final class RunningTurn<S> implements Turn {
         end(causes.isOutOfMemory() ? new Ending(Outcome.OUT_OF_MEMORY, ending.next(), text) : ending, null, null);
     }
 
+    /** Sets the result. It names the token of the attempt, so that the roster can refuse an outdated one. */
     private void end(Ending ending, byte @Nullable [] state, @Nullable TurnEffects effects) {
         control.end();
         CurrentTurn.exit();
@@ -253,27 +290,7 @@ final class RunningTurn<S> implements Turn {
                 effects);
     }
 
-    /**
-     * Writes the state of a finished worker. Unless a caller waits for that state, a failure is no reason to repeat the
-     * work.
-     */
-    private byte @Nullable [] lastState(S after, Decoded<S> before) {
-        try {
-            return kind.write(after, before);
-        } catch (IllegalArgumentException e) {
-            Message message = message();
-            if (message != null && message.caller() != null) {
-                throw e;
-            }
-            kind.observer()
-                    .failures()
-                    .log(
-                            name(),
-                            "has finished the worker, but its last state is not kept: "
-                                    + CauseChain.of(e).message());
-            return null;
-        }
-    }
+    // What the worker sees
 
     @Override
     public String name() {
@@ -320,24 +337,44 @@ final class RunningTurn<S> implements Turn {
         requests.retryDelay = delay.isNegative() ? Duration.ZERO : WorkerSettings.capped(delay);
     }
 
-    /** Notes the next argument of the worker's method, and how to read that argument again. */
-    void addArgument(Object value, Supplier<?> reader) {
-        arguments.add(new TryArgument(value, reader));
-    }
+    // Pipelines
 
-    /** Replaces the arguments that a failed try has had. Returns a task that undoes the try that begins now. */
-    Runnable beginTry(@Nullable Object[] given) {
-        for (int i = 0; i < arguments.size(); i++) {
-            given[i] = arguments.get(i).forTry(given[i]);
+    /**
+     * Begins the next message of the pipeline, and notes that in the result of this one. The same thread must then
+     * {@link #run} the returned object. Returns null if the attempt is over.
+     */
+    @Nullable
+    RunningTurn<S> follow() {
+        Pipeline.Item next = pipeline != null && keepsCourse() ? pipeline.next(nanos - lookupNanos) : null;
+        if (next == null || !control.beginNext(token(), withdrawn, clock.millis())) {
+            return null;
         }
-        Runnable rollback = requests.savepoint();
-        return () -> {
-            rollback.run();
-            arguments.forEach(TryArgument::onFailedTry);
-        };
+        WorkerEntry after = entry.continuedWith(next.envelope(), attempt, result());
+        WorkerSnapshot same =
+                new WorkerSnapshot(name(), after, worker.enlistedAt(), worker.turns(), worker.nextTurnAt(), 0, null);
+        RunningTurn<S> follower =
+                new RunningTurn<>(kind, rosterKey, same, withdrawn, next.isKeyStored(), clock, nanoTime, first);
+        follower.pipeline = pipeline;
+        follower.hasSkippedBacklog = hasSkippedBacklog;
+        follower.earlierNanos = attemptNanos();
+        result = result().continued();
+        return follower;
     }
 
-    /** The wait for a connection pool does not count towards the timeout. */
+    /**
+     * Whether the result has removed its message, and has left the schedule alone. Otherwise the roster decides what is
+     * next.
+     */
+    private boolean keepsCourse() {
+        TurnResult last = result();
+        return last.outcome() == Outcome.COMPLETED
+                ? last.next().equals(entry.deadline(attempt.dueAt()))
+                : last.outcome() == Outcome.DUPLICATE || last.isRejection();
+    }
+
+    // What the loop and the observer ask
+
+    /** Interrupts the attempt if its time is up. The wait for a connection pool does not count. */
     void enforceTimeout() {
         if (control.hasBegun()) {
             long millis = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - latest.startNanos);
@@ -372,12 +409,18 @@ final class RunningTurn<S> implements Turn {
         return (control.hasBegun() ? control.beganAt() : now) - task.dueSince();
     }
 
-    /** How long this turn or message took. */
-    long nanos() {
-        return nanos;
+    /** Adds this turn or message, which must have ended, to the meters of its kind. */
+    void countIn(KindMetrics metrics, long now) {
+        metrics.countAttempt(result(), isMessage(), nanos, lateness(now));
+        if (handledFailure() != null) {
+            metrics.countHandledGiveUp();
+        }
+        if (isTimedOut) {
+            metrics.countTimeout();
+        }
     }
 
-    /** Like {@link #nanos}, but includes the earlier messages of the pipeline. */
+    /** How long this turn or message took, together with the earlier messages of its pipeline. */
     long attemptNanos() {
         return earlierNanos + nanos;
     }

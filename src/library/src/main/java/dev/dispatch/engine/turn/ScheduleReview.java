@@ -85,8 +85,9 @@ final class ScheduleReview<S> {
         boolean isComplete = true;
         for (WorkerSnapshot worker : page) {
             WorkerEntry entry = WorkerEntry.of(worker);
-            boolean isMissed = entry.attempt() == null && isMissedRun(kind, entry, worker.nextTurnAt());
-            if ((!isMissed && isTurnPending(entry, worker.nextTurnAt(), now)) || kind.isUnknownJob(worker.name())) {
+            boolean isMissed = entry.attempt() == null && kind.isMissedRun(entry, worker.nextTurnAt());
+            if ((!isMissed && WorkerKind.isTurnPending(entry, worker.nextTurnAt(), now))
+                    || kind.isUnknownJob(worker.name())) {
                 continue;
             }
             try {
@@ -94,7 +95,7 @@ final class ScheduleReview<S> {
                 Timing timing = kind.timing(kind.read(worker).state());
                 Deadline next = isMissed
                         ? timing.afterMissedRun(before, entry.lastDueAt(), now)
-                        : afterDeploy(worker.name(), entry, worker.nextTurnAt(), timing, now);
+                        : WorkerKind.afterDeploy(worker.name(), entry, worker.nextTurnAt(), timing, now);
                 if (entry.isReceiving() && !next.equals(before)) {
                     isComplete = false; // the message applies the schedule only if it succeeds
                     continue;
@@ -116,39 +117,6 @@ final class ScheduleReview<S> {
         boolean areApplied = changes.isEmpty()
                 || rosters.change(Map.of(key, new WorkerCommand.RescheduleWorkers(changes))) == changes.size();
         return isComplete && areApplied;
-    }
-
-    /** Returns the deadline of a worker by a schedule that a deploy may have changed. */
-    static Deadline afterDeploy(String name, WorkerEntry entry, long nextTurnAt, Timing timing, long now) {
-        Deadline before = entry.deadline(nextTurnAt);
-        return isTurnPending(entry, nextTurnAt, now)
-                ? before
-                : timing.afterDeploy(before, entry.lastDueAt(), now, spread(name));
-    }
-
-    /**
-     * Whether a job has a planned run that was due before this instance started, and that nobody has tried or asked
-     * for. A later run does not count, because in a rolling deploy an old instance would drop the runs that the new
-     * version has planned.
-     */
-    static boolean isMissedRun(WorkerKind<?> kind, WorkerEntry entry, long dueAt) {
-        WorkerKind.Jobs jobs = kind.jobs();
-        return jobs != null
-                && entry.dueSince(dueAt) < jobs.startedAt()
-                && entry.deadline(dueAt).isPlanned()
-                && !entry.isFailing()
-                && entry.crashes() == 0
-                && !entry.runs().addsTurn();
-    }
-
-    /** Whether the scheduled turn is due, running or failing. The end of that turn asks for the schedule. */
-    private static boolean isTurnPending(WorkerEntry entry, long nextTurnAt, long now) {
-        return (entry.attempt() != null && !entry.isReceiving()) || entry.isFailing() || nextTurnAt <= now;
-    }
-
-    /** Hashes a name to a number from 0 to 1, which spreads the new deadlines evenly, also for similar names. */
-    private static double spread(String name) {
-        return ((name.hashCode() * 0x9E3779B97F4A7C15L) >>> Integer.SIZE) / 0x1p32;
     }
 
     private void report(Findings findings) {

@@ -75,7 +75,7 @@ final class ScheduledTask<S> implements TurnTask<S> {
                     Outcome.POSTPONED, entry, now + UNKNOWN_JOB_MILLIS, "This instance does not have the job");
         }
         // After a start, the turn usually comes before the review
-        if (ScheduleReview.isMissedRun(kind, entry, attemptDueAt)) {
+        if (kind.isMissedRun(entry, attemptDueAt)) {
             Deadline next = kind.timing(kind.read(worker).state()).afterMissedRun(deadline, entry.lastDueAt(), now);
             if (next.at() > deadline.at()) {
                 return new Ending(Outcome.POSTPONED, next, "The missed run belongs to a former schedule");
@@ -116,7 +116,7 @@ final class ScheduledTask<S> implements TurnTask<S> {
     }
 
     /**
-     * Corrects a stored deadline that was rounded down. {@link ScheduleReview} does the same, but only for workers that
+     * Corrects a stored deadline that was rounded down. {@code ScheduleReview} does the same, but only for workers that
      * are not due yet.
      */
     private void roundUpDeadline(S state) {

@@ -3,6 +3,7 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.turn.pool.PoolLimit;
 import dev.dispatch.engine.turn.pool.PoolTicket;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -16,6 +17,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
+import org.springframework.context.i18n.LocaleContextHolder;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Runs the turns of one kind on other threads, within three limits: the number of threads, the {@linkplain PoolLimit
@@ -334,5 +338,38 @@ final class TurnExecutor {
         return kind.settings().awaitStore()
                 ? "each waits for the store, as %s.await-store says".formatted(prefix)
                 : null;
+    }
+
+    /**
+     * Clears what a turn may have left in its thread: the locale, the user of Spring Security, and the class loader.
+     * {@link TurnObserver} replaces the MDC.
+     */
+    private static final class ThreadCleaner {
+        private static final String SECURITY = "org.springframework.security.core.context.SecurityContextHolder";
+
+        private final @Nullable ClassLoader classLoader = ClassUtils.getDefaultClassLoader();
+
+        /** Called by reflection, because the application may not have Spring Security. */
+        private final @Nullable Method clearUser = clearUser(classLoader);
+
+        private static @Nullable Method clearUser(@Nullable ClassLoader classLoader) {
+            if (!ClassUtils.isPresent(SECURITY, classLoader)) {
+                return null;
+            }
+            Class<?> holder = ClassUtils.resolveClassName(SECURITY, classLoader);
+            Object strategy =
+                    ReflectionUtils.invokeMethod(ClassUtils.getMethod(holder, "getContextHolderStrategy"), null);
+            boolean isSharedByAllThreads =
+                    strategy != null && strategy.getClass().getSimpleName().startsWith("Global");
+            return isSharedByAllThreads ? null : ClassUtils.getMethod(holder, "clearContext");
+        }
+
+        void clear() {
+            LocaleContextHolder.resetLocaleContext();
+            Thread.currentThread().setContextClassLoader(classLoader);
+            if (clearUser != null) {
+                ReflectionUtils.invokeMethod(clearUser, null);
+            }
+        }
     }
 }

@@ -394,13 +394,13 @@ public final class TurnLoop<S> {
             if (!turn.hasFailedUnexpectedly() || !phase.excusesFailures()) {
                 long nextTurnAt = turn.result().next().at();
                 link.addResult(turn, phase.isEnding() ? now : rounds.deliveryDeadline(nextTurnAt, now));
-                metrics.countIfFailedCall(turn, now);
+                metrics.countIfFailedCall(turn.message(), turn.result(), now);
             } else if (phase.isEnding()) {
                 link.giveBack(turn); // another instance retries at once
             } else {
                 link.giveBackAfterMove(turn);
             }
-            metrics.count(turn, now);
+            turn.countIn(metrics, now);
             if (!turn.result().continues()) {
                 callBudget.count(turn.hasSkippedBacklog, turn.attemptNanos(), executor.limit());
             }

@@ -77,7 +77,12 @@ public final class TurnLoopLifecycle<S> {
         this.kind = kind;
         this.client = client;
         this.context = context;
-        this.metrics = new KindMetrics(context.failures().meters(), kind, () -> countOwnWorkers(client));
+        this.metrics = new KindMetrics(
+                context.failures().meters(),
+                kind.name(),
+                kind.isRecurring(),
+                kind.receives(),
+                () -> countOwnWorkers(client));
 
         this.executor = newExecutor(kind);
         ErrorHandler errors = context.failures().of("workers-" + kind.name());

@@ -6,10 +6,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a worker has asked for during one attempt. Any thread may add follow-ups, such as a thread of a parallel stream.
+ *
+ * <p>Advice such as {@code @Retryable} can call the worker several times within one attempt. The requests of such a try
+ * are undone if it fails, and the next try gets new copies of the state and the message.
  */
 final class TurnRequests {
     // One exchange carries all follow-ups of a turn, and one transaction saves them
@@ -30,6 +34,7 @@ final class TurnRequests {
     boolean finishes;
 
     private final List<OutboxRow> followUps = new ArrayList<>();
+    private final List<Argument> arguments = new ArrayList<>(2);
     private long followUpBytes;
     private boolean isClosed;
 
@@ -63,10 +68,30 @@ final class TurnRequests {
         }
     }
 
+    /** Notes the next argument of the worker's method, and how to read that argument again. */
+    void addArgument(Object value, Supplier<?> reader) {
+        arguments.add(new Argument(value, reader));
+    }
+
+    /** Replaces the arguments that a failed try has had. Returns a task that undoes the try that begins now. */
+    Runnable beginTry(@Nullable Object[] given) {
+        if (given.length == 1) {
+            return savepoint(); // a job has neither a state nor a message
+        }
+        for (int i = 0; i < arguments.size(); i++) {
+            given[i] = arguments.get(i).forTry(given[i]);
+        }
+        Runnable rollback = savepoint();
+        return () -> {
+            rollback.run();
+            arguments.forEach(Argument::onFailedTry);
+        };
+    }
+
     /**
      * Returns a task that undoes all later requests. It keeps the {@link #retryDelay}, which is meant for a failure.
      */
-    synchronized Runnable savepoint() {
+    private synchronized Runnable savepoint() {
         Duration savedDelay = delay;
         boolean savedFinishes = finishes;
         int savedCount = followUps.size();
@@ -81,5 +106,31 @@ final class TurnRequests {
                 followUpBytes = savedBytes;
             }
         };
+    }
+
+    /** The state or the message of the attempt. */
+    private static final class Argument {
+        private final Supplier<?> reader;
+        private final List<Object> ofFailedTries = new ArrayList<>();
+        private Object present;
+
+        Argument(Object first, Supplier<?> reader) {
+            this.present = first;
+            this.reader = reader;
+        }
+
+        void onFailedTry() {
+            ofFailedTries.add(present);
+        }
+
+        /** Reads the value again if a failed try has had this object, because that try may have modified it. */
+        @Nullable
+        Object forTry(@Nullable Object given) {
+            if (ofFailedTries.stream().noneMatch(value -> value == given)) {
+                return given;
+            }
+            present = reader.get();
+            return present;
+        }
     }
 }

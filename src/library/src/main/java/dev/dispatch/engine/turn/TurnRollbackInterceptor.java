@@ -30,7 +30,7 @@ public final class TurnRollbackInterceptor implements BeanPostProcessor {
 
     private final Map<String, List<String>> jobMethodsByBean;
 
-    TurnRollbackInterceptor(Map<String, List<String>> jobMethodsByBean) {
+    public TurnRollbackInterceptor(Map<String, List<String>> jobMethodsByBean) {
         this.jobMethodsByBean = jobMethodsByBean;
     }
 
@@ -80,12 +80,10 @@ public final class TurnRollbackInterceptor implements BeanPostProcessor {
     }
 
     private static @Nullable Object proceed(MethodInvocation call) throws Throwable {
-        @Nullable Object[] arguments = call.getArguments();
-        if (arguments.length == 0 || !(arguments[arguments.length - 1] instanceof RunningTurn<?> turn)) {
+        Runnable rollback = CurrentTurn.beginTry(call.getArguments());
+        if (rollback == null) {
             return call.proceed();
         }
-        // A job has neither a state nor a message
-        Runnable rollback = arguments.length == 1 ? turn.requests.savepoint() : turn.beginTry(arguments);
         try {
             return call.proceed();
         } catch (Throwable failure) {

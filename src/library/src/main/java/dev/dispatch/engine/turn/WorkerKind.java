@@ -4,10 +4,12 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.state.StateCodec.Decoded;
+import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.observation.TracePropagator;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSnapshot;
@@ -108,7 +110,7 @@ public record WorkerKind<S>(
     }
 
     /** Whether a worker is a job that only another version of the application has. */
-    boolean isUnknownJob(String workerName) {
+    public boolean isUnknownJob(String workerName) {
         return jobs != null && !jobs.settings().containsKey(workerName);
     }
 
@@ -180,6 +182,25 @@ public record WorkerKind<S>(
                 : new NewWorker(workerName, write(state), timing(state).afterEnlistment(now, 0));
     }
 
+    /**
+     * Returns the worker that gets the messages of a finished one; null if there is none. A failure is only logged. It
+     * is no reason to repeat the turn, because usually no message waits for the successor.
+     */
+    public @Nullable NewWorker successor(String workerName, long now) {
+        try {
+            return initialWorker(workerName, now);
+        } catch (RuntimeException e) {
+            CauseChain causes = CauseChain.of(e);
+            observer.failures()
+                    .log(
+                            workerName,
+                            "has finished the worker. Any waiting messages become dead letters, because initial() failed: "
+                                    + causes.message(),
+                            causes);
+            return null;
+        }
+    }
+
     /** The trace context of the calling thread, in which a new worker's first turn continues; null without a trace. */
     public @Nullable String trace() {
         return observer.traces().current();
@@ -202,6 +223,38 @@ public record WorkerKind<S>(
     /** The schedule of a worker. Throws what the codec or the application throws. */
     public Timing scheduleOf(WorkerSnapshot living) {
         return timing(codec.read(WorkerEntry.of(living).state()).state());
+    }
+
+    /** Returns the deadline of a worker by a schedule that a deploy may have changed. */
+    public static Deadline afterDeploy(String name, WorkerEntry entry, long nextTurnAt, Timing timing, long now) {
+        Deadline before = entry.deadline(nextTurnAt);
+        return isTurnPending(entry, nextTurnAt, now)
+                ? before
+                : timing.afterDeploy(before, entry.lastDueAt(), now, spread(name));
+    }
+
+    /** Whether the scheduled turn is due, running or failing. The end of that turn asks for the schedule. */
+    public static boolean isTurnPending(WorkerEntry entry, long nextTurnAt, long now) {
+        return (entry.attempt() != null && !entry.isReceiving()) || entry.isFailing() || nextTurnAt <= now;
+    }
+
+    /** Hashes a name to a number from 0 to 1, which spreads the new deadlines evenly, also for similar names. */
+    private static double spread(String name) {
+        return ((name.hashCode() * 0x9E3779B97F4A7C15L) >>> Integer.SIZE) / 0x1p32;
+    }
+
+    /**
+     * Whether a job has a planned run that was due before this instance started, and that nobody has tried or asked
+     * for. A later run does not count, because in a rolling deploy an old instance would drop the runs that the new
+     * version has planned.
+     */
+    public boolean isMissedRun(WorkerEntry entry, long dueAt) {
+        return jobs != null
+                && entry.dueSince(dueAt) < jobs.startedAt()
+                && entry.deadline(dueAt).isPlanned()
+                && !entry.isFailing()
+                && entry.crashes() == 0
+                && !entry.runs().addsTurn();
     }
 
     /** Throws an {@link UnreadableStateException} if the state does not fit its type. */

@@ -17,7 +17,7 @@ class FailedCallsTests {
 
     FailedCallsTests() {
         loop.settings.put("max-attempts", "1");
-        loop.metrics = new KindMetrics(Meters.NONE, loop.kind(), () -> RosterCount.NONE);
+        loop.metrics = new KindMetrics(Meters.NONE, loop.kind().name(), false, true, () -> RosterCount.NONE);
         turns = loop.start();
     }
 

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.TurnResult;
+import dev.dispatch.engine.turn.KindMetrics.SharedScan;
 import dev.dispatch.grid.metrics.Meters;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,20 +35,17 @@ class KindMetricsTests {
                 return nanos -> recorded.add(name + " " + tags[tags.length - 1]);
             }
         };
-        WorkerKind<?> kind = mock();
-        when(kind.receives()).thenReturn(true);
-        RunningTurn<?> turn = mock(RETURNS_DEEP_STUBS);
-        when(turn.isMessage()).thenReturn(isMessage);
-        when(turn.result().outcome()).thenReturn(outcome);
+        TurnResult result = mock();
+        when(result.outcome()).thenReturn(outcome);
 
-        new KindMetrics(meters, kind, () -> RosterCount.NONE).count(turn, 0);
+        new KindMetrics(meters, "sites", false, true, () -> RosterCount.NONE).countAttempt(result, isMessage, 0, 0);
 
         assertThat(String.join(", ", recorded)).isEqualTo(timer);
     }
 
     @Test
     void pauseOfATestMakesNoTurnLate() {
-        KindMetrics metrics = new KindMetrics(Meters.NONE, mock(), () -> RosterCount.NONE);
+        KindMetrics metrics = new KindMetrics(Meters.NONE, "sites", false, false, () -> RosterCount.NONE);
         metrics.report(0, 60_000, null, 100_000);
 
         metrics.resume(100_000);

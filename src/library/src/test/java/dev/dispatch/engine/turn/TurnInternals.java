@@ -31,7 +31,8 @@ public final class TurnInternals {
             ErrorHandler errors,
             @Nullable StoredKeys keys,
             RosterEventListener listener) {
-        KindMetrics metrics = new KindMetrics(Meters.NONE, kind, () -> RosterCount.NONE);
+        KindMetrics metrics =
+                new KindMetrics(Meters.NONE, kind.name(), kind.isRecurring(), kind.receives(), () -> RosterCount.NONE);
         return new TurnLoop<>(
                 kind, client, committer, clock, threads, List.of(), null, metrics, errors, keys, listener);
     }

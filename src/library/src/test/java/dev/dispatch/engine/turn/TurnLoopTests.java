@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyBoolean;
 import static org.mockito.ArgumentMatchers.anyInt;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.ArgumentMatchers.argThat;
@@ -28,6 +29,7 @@ import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
@@ -400,7 +402,8 @@ class TurnLoopTests {
             now = now.plusMillis(loop.step());
             return roster.living().stream().allMatch(each -> each.turns() == 1);
         });
-        verify(metrics, never()).count(argThat(turn -> turn.result().isFailure() || turn.isTimedOut()), anyLong());
+        verify(metrics, never()).countAttempt(argThat(TurnResult::isFailure), anyBoolean(), anyLong(), anyLong());
+        verify(metrics, never()).countTimeout();
     }
 
     @Test
