@@ -11,7 +11,7 @@ import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
 import dev.dispatch.engine.lifecycle.WorkerEvents;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.store.WorkerStore;
-import dev.dispatch.engine.turn.NamingStrategyCheck;
+import dev.dispatch.engine.turn.deploy.NamingStrategyCheck;
 import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.engine.turn.TurnLoopLifecycle;
 import dev.dispatch.grid.cluster.GridMember;

@@ -3,7 +3,7 @@ package dev.dispatch.engine.beans;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.value.RosterEvents;
-import dev.dispatch.engine.turn.RosterEventListener;
+import dev.dispatch.engine.turn.observation.RosterEventListener;
 import dev.dispatch.worker.DeadLetterEvent;
 import dev.dispatch.worker.WorkerGaveUpEvent;
 import dev.dispatch.worker.Workers;

@@ -2,7 +2,7 @@ package dev.dispatch.engine.lifecycle;
 
 import dev.dispatch.engine.beans.WorkerEventPublisher;
 import dev.dispatch.engine.model.value.RosterEvents;
-import dev.dispatch.engine.turn.RosterEventListener;
+import dev.dispatch.engine.turn.observation.RosterEventListener;
 import dev.dispatch.worker.Workers;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.turn.limits.Pipeline;
 import dev.dispatch.worker.Workers;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

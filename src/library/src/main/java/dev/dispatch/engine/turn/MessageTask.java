@@ -7,6 +7,7 @@ import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.turn.limits.RetryBackoff;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.StoreException;

@@ -3,6 +3,7 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
+import dev.dispatch.engine.turn.limits.ExchangeRounds;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.registry.RosterQuery.SweepReport;
 import dev.dispatch.grid.roster.Placement;

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.turn.limits.RateLimit;
 import dev.dispatch.engine.turn.pool.PoolLimit;
 import dev.dispatch.engine.turn.pool.PoolTicket;
 import java.lang.reflect.Method;

@@ -5,6 +5,8 @@ import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.observation.FailureLog;
+import dev.dispatch.engine.turn.observation.KindMetrics;
+import dev.dispatch.engine.turn.observation.StackTraceCache;
 import dev.dispatch.engine.turn.observation.TracePropagator;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;

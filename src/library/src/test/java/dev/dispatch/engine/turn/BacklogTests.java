@@ -6,6 +6,7 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.turn.limits.CallBudget;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.Schedule;
 import java.time.Instant;

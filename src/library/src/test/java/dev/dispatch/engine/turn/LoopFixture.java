@@ -22,6 +22,7 @@ import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.engine.turn.observation.KindMetrics;
 import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instance;

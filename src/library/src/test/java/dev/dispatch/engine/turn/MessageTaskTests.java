@@ -16,6 +16,7 @@ import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.state.MessageCodec;
+import dev.dispatch.engine.turn.deploy.ScheduleReview;
 import dev.dispatch.engine.turn.observation.TracePropagator;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.RosterClient;

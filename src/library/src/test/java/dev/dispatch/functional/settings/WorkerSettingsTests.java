@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dispatch.engine.boot.UnstartedApplication;
 import dev.dispatch.engine.settings.WorkerSettings;
-import dev.dispatch.engine.turn.RetryBackoff;
+import dev.dispatch.engine.turn.limits.RetryBackoff;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.worker.Worker;
 import java.time.Duration;

@@ -1,4 +1,8 @@
-/** Describes and logs failed turns, and carries traces from callers to turns. */
+/**
+ * Reports turns to meters, logs, traces and listeners. Begin with {@link KindMetrics} for the meters, and with
+ * {@link CauseChain} and {@link FailureLog} for a failed turn. {@link TracePropagator} carries a trace from a caller to
+ * a turn.
+ */
 @NullMarked
 package dev.dispatch.engine.turn.observation;
 

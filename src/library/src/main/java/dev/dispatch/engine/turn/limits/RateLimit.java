@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.turn.limits;
 
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -19,9 +19,9 @@ import org.springframework.util.ErrorHandler;
  * has. An instance with due turns reserves the next few slots by compare-and-set, so the rate goes where the work is.
  * An unused slot expires, so nothing adds up to a burst.
  *
- * <p>Times are in nanoseconds of the cluster's clock. Only the thread of the {@link TurnLoop} calls it.
+ * <p>Times are in nanoseconds of the cluster's clock. Only the thread of the turn loop calls it.
  */
-final class RateLimit<T> {
+public final class RateLimit<T> {
     /** A turn is fetched from its roster this long before its slot, because an exchange takes time. */
     private static final long LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -67,7 +67,7 @@ final class RateLimit<T> {
      * @param lastSlots the last reserved slot of each kind, shared by the cluster
      * @param executor for the calls of that map, which block
      */
-    RateLimit(
+    public RateLimit(
             String kind,
             double rate,
             ConcurrentMap<String, Long> lastSlots,
@@ -87,17 +87,17 @@ final class RateLimit<T> {
     }
 
     /** Adds turns that wait for their slots. */
-    void enqueue(Collection<? extends T> turns) {
+    public void enqueue(Collection<? extends T> turns) {
         queued.addAll(turns);
     }
 
     /** Forgets the turns that wait for slots. */
-    void clear() {
+    public void clear() {
         queued.clear();
     }
 
     /** Returns the turns whose slots have come. */
-    List<T> release() {
+    public List<T> release() {
         if (reserving != null && reserving.isDone()) {
             long[] reserved = reserving.join();
             reserving = null;
@@ -121,7 +121,7 @@ final class RateLimit<T> {
     }
 
     /** How many more turns may leave their rosters now. */
-    int capacity() {
+    public int capacity() {
         long soon = now() + LEAD_NANOS;
         return (int) slots.stream().takeWhile(slot -> slot <= soon).count() - queued.size();
     }
@@ -132,7 +132,7 @@ final class RateLimit<T> {
      * @param isDue whether turns are due in the rosters here
      * @param hasRoom whether the threads and pools of this instance could take another turn
      */
-    long reserve(boolean isDue, boolean hasRoom) {
+    public long reserve(boolean isDue, boolean hasRoom) {
         long now = now();
         boolean needsSlots = queued.size() > slots.size() || (isDue && hasRoom && slots.size() <= batch / 2);
         if (needsSlots && reserving == null && Math.abs(now - failedAt) >= RESERVATION_NANOS) {
@@ -179,7 +179,7 @@ final class RateLimit<T> {
     }
 
     /** Whether the last reservation had to wait for its slots. */
-    boolean isReached() {
+    public boolean isReached() {
         return isReached;
     }
 }

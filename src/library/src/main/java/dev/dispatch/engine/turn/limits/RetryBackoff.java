@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.turn.limits;
 
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.settings.WorkerSettings;
@@ -31,7 +31,7 @@ public final class RetryBackoff {
      * Shortens {@link #delayMillis} by up to half. The worker and its attempt decide by how much, so a simulation can
      * be replayed.
      */
-    static long jitteredMillis(WorkerSettings settings, int failedAttempts, WorkerSnapshot worker) {
+    public static long jitteredMillis(WorkerSettings settings, int failedAttempts, WorkerSnapshot worker) {
         long delay = delayMillis(settings, failedAttempts);
         WorkerEntry entry = WorkerEntry.of(worker);
         if (Objects.requireNonNull(entry.attempt()).process().equals(UNIT_TEST)) {

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.turn.observation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
@@ -6,7 +6,7 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.TurnResult;
-import dev.dispatch.engine.turn.KindMetrics.SharedScan;
+import dev.dispatch.engine.turn.observation.KindMetrics.SharedScan;
 import dev.dispatch.grid.metrics.Meters;
 import java.util.ArrayList;
 import java.util.List;

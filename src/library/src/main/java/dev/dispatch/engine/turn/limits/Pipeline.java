@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.turn.limits;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.worker.Pipelined;
@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
  * The further messages with which one attempt of a {@link Pipelined} kind may go on. They share the token and the
  * thread of that attempt, but each has a result of its own. Only that thread calls this class.
  */
-final class Pipeline {
+public final class Pipeline {
     /** No further message begins after this much work. That bounds what a crash repeats, and how long others wait. */
     private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** A waiting message, with the lookup of its idempotency key. */
-    record Item(Envelope envelope, LongPredicate isKeyStored) {}
+    public record Item(Envelope envelope, LongPredicate isKeyStored) {}
 
     private final Iterator<Item> items;
     private final BooleanSupplier mayGoOn;
     private long workNanos;
 
-    Pipeline(List<Item> items, BooleanSupplier mayGoOn) {
+    public Pipeline(List<Item> items, BooleanSupplier mayGoOn) {
         this.items = items.iterator();
         this.mayGoOn = mayGoOn;
     }
@@ -36,7 +36,7 @@ final class Pipeline {
      *     each pipeline after its first message
      */
     @Nullable
-    Item next(long nanosOfLast) {
+    public Item next(long nanosOfLast) {
         workNanos += nanosOfLast;
         return workNanos < MAX_NANOS && items.hasNext() && mayGoOn.getAsBoolean() ? items.next() : null;
     }

@@ -1,8 +1,9 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.turn.deploy;
 
 import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.WorkerOrder;
 import dev.dispatch.grid.roster.WorkerQuery;

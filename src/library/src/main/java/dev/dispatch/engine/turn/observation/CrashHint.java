@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.turn.observation;
 
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * and then crash each start. It warns at the hand-out, because a full heap may end the process without another line.
  * Only the thread of the turn loop calls it.
  */
-final class CrashHint {
+public final class CrashHint {
     /** The turns of several rosters reach the limit together, and only some of these rosters may know of the crash. */
     private static final long WINDOW_MILLIS = 10_000;
 
@@ -24,7 +24,7 @@ final class CrashHint {
     private long crashSeenAt;
     private boolean isDone;
 
-    CrashHint(String kind, int limit, boolean isRecurring, IntSupplier openAttempts) {
+    public CrashHint(String kind, int limit, boolean isRecurring, IntSupplier openAttempts) {
         this.kind = kind;
         this.limit = limit;
         this.openAttempts = openAttempts;
@@ -33,7 +33,7 @@ final class CrashHint {
     }
 
     /** The attempts of the answer must already count as open. */
-    void onAnswer(Exchange.Answer answer, long now) {
+    public void onAnswer(Exchange.Answer answer, long now) {
         if (isDone || answer.due().isEmpty()) {
             return;
         }

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.turn.deploy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofDays;
@@ -12,6 +12,7 @@ import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.testkit.ManualRoster;
+import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.testing.LoggedWarnings;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.turn.observation;
 
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.model.history.FailureGroup;
@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The meters of a kind at this instance. Also logs which setting makes turns late. */
-final class KindMetrics {
+public final class KindMetrics {
     private static final long LATE_MILLIS = 5_000;
     private static final long WARN_MILLIS = 60_000;
     private static final long WINDOW_MILLIS = 40_000;
@@ -65,7 +65,8 @@ final class KindMetrics {
     private long resumedAt;
 
     /** {@code workers} counts the workers in the rosters of this instance. */
-    KindMetrics(Meters meters, String kind, boolean isRecurring, boolean receives, Supplier<RosterCount> workers) {
+    public KindMetrics(
+            Meters meters, String kind, boolean isRecurring, boolean receives, Supplier<RosterCount> workers) {
         this.meters = meters;
         this.kind = kind;
         this.scan = new SharedScan<>(workers, System::nanoTime);
@@ -140,7 +141,7 @@ final class KindMetrics {
                 : Math.max(1, System.currentTimeMillis() - present.at().toEpochMilli()) / 1e3;
     }
 
-    void setPause(@Nullable KindPause present) {
+    public void setPause(@Nullable KindPause present) {
         pause = present;
     }
 
@@ -176,19 +177,19 @@ final class KindMetrics {
     }
 
     /** The greatest lateness of a turn in the last two minutes. Any thread may ask. */
-    Duration lateness() {
+    public Duration lateness() {
         return Duration.ofMillis(maxLatenessMillis);
     }
 
     /** Counts lateness only from now on, because the turns have waited on purpose. */
-    void resume(long now) {
+    public void resume(long now) {
         resumedAt = now;
         Arrays.fill(windows, 0);
         maxLatenessMillis = 0;
     }
 
     /** Counts a delivered result if it fails a call. Such a failure leaves no failing worker and no dead letter. */
-    void countIfFailedCall(@Nullable Message message, TurnResult result, long now) {
+    public void countIfFailedCall(@Nullable Message message, TurnResult result, long now) {
         boolean isCall = message != null && message.caller() != null;
         if (isCall && result.outcome() == TurnResult.Outcome.GAVE_UP && !result.isRejection()) {
             failedCalls.run();
@@ -201,11 +202,11 @@ final class KindMetrics {
     }
 
     /** The causes of the last hour. Each group counts calls instead of workers. Any thread may ask. */
-    Stream<FailureGroup> failedCalls(long now) {
+    public Stream<FailureGroup> failedCalls(long now) {
         return causesOfFailedCalls.stream().filter(each -> now - each.lastAt() < KEEP_CAUSE_MILLIS);
     }
 
-    void countAttempt(TurnResult result, boolean isMessage, long tookNanos, long lateMillis) {
+    public void countAttempt(TurnResult result, boolean isMessage, long tookNanos, long lateMillis) {
         TurnResult.Outcome outcome = result.outcome();
         if (isMessage) {
             messages.getOrDefault(outcome, nanos -> {}).accept(tookNanos);
@@ -218,11 +219,11 @@ final class KindMetrics {
         maxLatenessSinceReport = Math.max(maxLatenessSinceReport, lateMillis);
     }
 
-    void countHandledGiveUp() {
+    public void countHandledGiveUp() {
         handledGiveUps.run();
     }
 
-    void countTimeout() {
+    public void countTimeout() {
         timeouts.run();
     }
 
@@ -233,7 +234,7 @@ final class KindMetrics {
      * @param waitMillis how long the oldest due turn has been unable to begin
      * @param bottleneck the probable reason if turns are late; null if none is known
      */
-    void report(int busyThreads, long waitMillis, @Nullable String bottleneck, long now) {
+    public void report(int busyThreads, long waitMillis, @Nullable String bottleneck, long now) {
         running = busyThreads;
         long late = Math.min(Math.max(maxLatenessSinceReport, waitMillis), Math.abs(now - resumedAt));
         maxLatenessSinceReport = 0;

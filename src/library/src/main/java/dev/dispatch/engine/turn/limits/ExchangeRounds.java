@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.turn.limits;
 
 import dev.dispatch.grid.roster.Roster;
 
@@ -16,8 +16,8 @@ import dev.dispatch.grid.roster.Roster;
  *
  * <p>Times are in epoch milliseconds. Not thread-safe.
  */
-final class ExchangeRounds {
-    static final long MAX_SPACING_MILLIS = 125;
+public final class ExchangeRounds {
+    public static final long MAX_SPACING_MILLIS = 125;
 
     /** At least this many rounds fit into the shortest recent pause of a worker. */
     private static final int ROUNDS_PER_PAUSE = 16;
@@ -54,7 +54,7 @@ final class ExchangeRounds {
     private long roundAt;
 
     /** Notes a turn that has ended, and when the next one of its worker is due. */
-    void recordTurn(long nextTurnAt, long now) {
+    public void recordTurn(long nextTurnAt, long now) {
         slide(now);
         present.turns++;
         present.shortestPause = Math.min(present.shortestPause, Math.max(now, nextTurnAt) - now);
@@ -73,7 +73,7 @@ final class ExchangeRounds {
      * Begins a round if something is due and the last round is long enough ago. Returns the time up to which deadlines
      * are served.
      */
-    long advance(long dueAt, long now) {
+    public long advance(long dueAt, long now) {
         slide(now);
         if (roundAt > now || (dueAt <= now && nextRoundAt() <= now)) { // the clock may have stepped back
             roundAt = now;
@@ -82,7 +82,7 @@ final class ExchangeRounds {
     }
 
     /** Returns the time of the extra round for a caller's deadline; {@link Roster#NEVER} unless it is due at once. */
-    long planExtraRound(long dueAt, long now) {
+    public long planExtraRound(long dueAt, long now) {
         if (dueAt > now + AT_ONCE_MILLIS) {
             return Roster.NEVER;
         }
@@ -94,17 +94,17 @@ final class ExchangeRounds {
     }
 
     /** The deadline to give to a result. Its worker cannot take the next turn before the result is delivered. */
-    long deliveryDeadline(long nextTurnAt, long now) {
+    public long deliveryDeadline(long nextTurnAt, long now) {
         long afterLastRound = now == roundAt && nextRoundAt() > now ? now + 1 : now;
         return Math.max(afterLastRound, Math.min(nextTurnAt, now + bounded(turnsPerSecond())));
     }
 
-    long lastRoundAt() {
+    public long lastRoundAt() {
         return roundAt;
     }
 
     /** The earliest time of the next round. */
-    long nextRoundAt() {
+    public long nextRoundAt() {
         return roundAt + bounded(Math.max(0, turnsPerSecond() - QUIET_TURNS));
     }
 

@@ -1,10 +1,11 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.turn.deploy;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.NewDeadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.UnreadableStateException;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * because it has the version that is being deployed. The review starts again when an instance leaves, because that
  * instance may have set deadlines by the old version. Not thread-safe.
  */
-final class ScheduleReview<S> {
+public final class ScheduleReview<S> {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final WorkerKind<S> kind;
@@ -42,7 +43,7 @@ final class ScheduleReview<S> {
         String firstFailure = "";
     }
 
-    ScheduleReview(WorkerKind<S> kind, RosterClient rosters, InstantSource clock) {
+    public ScheduleReview(WorkerKind<S> kind, RosterClient rosters, InstantSource clock) {
         this.kind = kind;
         this.rosters = rosters;
         this.clock = clock;
@@ -53,7 +54,7 @@ final class ScheduleReview<S> {
      *
      * @param present the processes of the instances with this kind, the youngest last
      */
-    void run(Set<Integer> keys, UUID self, List<UUID> present) {
+    public void run(Set<Integer> keys, UUID self, List<UUID> present) {
         boolean hasLeft = !present.containsAll(processes);
         processes = present;
         // After a loss, the turns of the failover come first

@@ -1,7 +1,6 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.turn.observation;
 
 import com.hazelcast.map.IMap;
-import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.worker.Workers;
 import java.util.HashSet;
 import java.util.Objects;
@@ -27,7 +26,7 @@ public final class StackTraceCache {
     private long minuteSince = System.nanoTime();
     private volatile @Nullable IMap<String, String> shared;
 
-    StackTraceCache(String kind) {
+    public StackTraceCache(String kind) {
         this.kind = kind;
     }
 
@@ -37,7 +36,7 @@ public final class StackTraceCache {
     }
 
     /** Shares the stack trace of a failure, best effort. Does not block. */
-    void add(CauseChain causes) {
+    public void add(CauseChain causes) {
         IMap<String, String> map = shared;
         int fingerprint = causes.fingerprint();
         if (map != null && admits(fingerprint)) {

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.turn.observation;
 
 import dev.dispatch.engine.model.value.RosterEvents;
 

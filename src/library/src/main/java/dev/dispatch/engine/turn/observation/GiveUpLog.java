@@ -1,26 +1,25 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.turn.observation;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.value.RosterEvents;
-import dev.dispatch.engine.turn.observation.FailureLog;
 
 /**
  * Logs what the rosters of a kind have given up: messages that became dead letters, and turns that used up their
  * attempts.
  */
-final class GiveUpLog {
+public final class GiveUpLog {
     // These have their own rate limits, so that the failed attempts before them cannot hide them
     private final FailureLog deadLetters;
     private final FailureLog turns;
 
-    GiveUpLog(String kind) {
+    public GiveUpLog(String kind) {
         this.deadLetters = new FailureLog(
                 kind, "A message to", "More messages to " + kind + " become dead letters", System::nanoTime);
         this.turns =
                 new FailureLog(kind, "A turn of", "More turns of " + kind + " use up their attempts", System::nanoTime);
     }
 
-    void log(RosterEvents events) {
+    public void log(RosterEvents events) {
         events.deadLetters().forEach(this::logDeadLetter);
         events.gaveUp().forEach(this::logTurn);
     }

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.turn.limits;
 
 import java.util.concurrent.TimeUnit;
 
@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A {@code call} skips a backlog, and {@code send} does not, because only a call blocks a thread and has a timeout.
  */
-final class CallBudget {
+public final class CallBudget {
     /** Calls can have all threads, or the whole rate, for this time. */
     private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -22,16 +22,16 @@ final class CallBudget {
     private long nanos = BURST_NANOS;
 
     /** {@code rate} is in attempts a second, and infinite if the kind has none. */
-    CallBudget(double rate) {
+    public CallBudget(double rate) {
         this.rate = rate;
     }
 
-    boolean isAvailable() {
+    public boolean isAvailable() {
         return nanos > 0;
     }
 
     /** Counts an attempt that has ended, while the kind could use this many threads. */
-    void count(boolean hasSkippedBacklog, long tookNanos, int threads) {
+    public void count(boolean hasSkippedBacklog, long tookNanos, int threads) {
         long cost = Double.isInfinite(rate)
                 ? Math.max(MIN_COST_NANOS, tookNanos) / Math.max(1, threads) + 1
                 : (long) Math.ceil(TimeUnit.SECONDS.toNanos(1) / Math.max(1, rate));
