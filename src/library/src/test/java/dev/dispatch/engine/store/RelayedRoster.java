@@ -8,6 +8,7 @@ import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import dev.dispatch.engine.cluster.RosterRequests;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
@@ -21,7 +22,6 @@ import dev.dispatch.engine.store.outbox.DeadRowScanner;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.OutboxTable;
 import dev.dispatch.engine.store.save.FencedTable;
-import dev.dispatch.engine.store.save.RosterRequests;
 import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;

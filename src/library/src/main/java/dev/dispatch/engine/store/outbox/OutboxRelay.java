@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store.outbox;
 
+import dev.dispatch.engine.cluster.RosterRequests;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.value.Mark;
@@ -8,7 +9,6 @@ import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxPage.Rest;
 import dev.dispatch.engine.store.save.Relay;
-import dev.dispatch.engine.store.save.RosterRequests;
 import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.OutboxReceipt;

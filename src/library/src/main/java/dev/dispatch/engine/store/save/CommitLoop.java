@@ -1,6 +1,8 @@
 package dev.dispatch.engine.store.save;
 
 import dev.dispatch.engine.cluster.BatchingRosters;
+import dev.dispatch.engine.cluster.RosterRequests;
+import dev.dispatch.engine.cluster.RosterRequests.Answers;
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
@@ -13,7 +15,6 @@ import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.store.save.RosterRequests.Answers;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.member.transport.BatchScope;

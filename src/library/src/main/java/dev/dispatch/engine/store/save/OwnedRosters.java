@@ -1,10 +1,11 @@
 package dev.dispatch.engine.store.save;
 
+import dev.dispatch.engine.cluster.RosterRequests;
+import dev.dispatch.engine.cluster.RosterRequests.Answers;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.SaveLog.Summary;
 import dev.dispatch.engine.model.value.Mark;
-import dev.dispatch.engine.store.save.RosterRequests.Answers;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.store.ServedRosters;

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store.save;
 
+import dev.dispatch.engine.cluster.RosterRequests;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.grid.roster.RosterId;

@@ -1,9 +1,8 @@
-package dev.dispatch.engine.store.save;
+package dev.dispatch.engine.cluster;
 
 import static dev.dispatch.engine.cluster.FakeCluster.ROSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.cluster.FakeCluster;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.Mark;

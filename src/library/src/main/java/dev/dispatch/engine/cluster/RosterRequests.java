@@ -1,4 +1,4 @@
-package dev.dispatch.engine.store.save;
+package dev.dispatch.engine.cluster;
 
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.grid.cluster.Permit;
@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Sends the commands of a {@link CommitLoop} to rosters. A roster that moves, or whose backup is frozen, answers late,
- * and must not hold up the calls of all others. So the loop goes on with the answers that it has, and gets a late one
- * when it repeats its request. Not thread-safe.
+ * Sends the commands of the save loop and of the outbox's relay to rosters. A roster that moves, or whose backup is
+ * frozen, answers late, and must not hold up the calls of all others. So the loop goes on with the answers that it has,
+ * and gets a late one when it repeats its request. Not thread-safe.
  */
 public final class RosterRequests {
 
@@ -69,7 +69,8 @@ public final class RosterRequests {
     private long stepAt;
     private boolean isIncomplete;
 
-    RosterRequests(ServedRosters rosters, Supplier<Permit> permit, ErrorHandler failures, LongSupplier nanoTime) {
+    public RosterRequests(
+            ServedRosters rosters, Supplier<Permit> permit, ErrorHandler failures, LongSupplier nanoTime) {
         this.rosters = rosters;
         this.permit = permit;
         this.failures = failures;
@@ -77,7 +78,7 @@ public final class RosterRequests {
     }
 
     /** Must be called at the start of each step of the loop. */
-    void beginStep() {
+    public void beginStep() {
         isIncomplete = false;
         // The age counts up to the start of the previous step, because a long step gives the loop no chance to ask
         // again
@@ -89,7 +90,7 @@ public final class RosterRequests {
      * Whether an answer of this step was missing, or was a late one that may be outdated. A request without an answer
      * may have run.
      */
-    boolean isIncomplete() {
+    public boolean isIncomplete() {
         return isIncomplete;
     }
 
@@ -126,7 +127,7 @@ public final class RosterRequests {
     }
 
     /** The rosters of this instance whose late answer to this command the loop has not collected yet. */
-    List<RosterId> lateFor(EntryProcessor<Integer, Roster, ?> command) {
+    public List<RosterId> lateFor(EntryProcessor<Integer, Roster, ?> command) {
         return late.isEmpty()
                 ? List.of()
                 : rosters.own().stream()
@@ -135,11 +136,11 @@ public final class RosterRequests {
     }
 
     /** Drops the late answers to a command, so that the next request gets a new one. */
-    void forgetLate(EntryProcessor<Integer, Roster, ?> command) {
+    public void forgetLate(EntryProcessor<Integer, Roster, ?> command) {
         late.keySet().removeIf(request -> request.command().equals(command));
     }
 
-    void fireAndForget(RosterId id, EntryProcessor<Integer, Roster, ?> command) {
+    public void fireAndForget(RosterId id, EntryProcessor<Integer, Roster, ?> command) {
         var unused = rosters.submit(id, command)
                 .whenCompleteAsync(
                         (answer, failure) -> {
