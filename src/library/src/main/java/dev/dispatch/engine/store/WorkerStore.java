@@ -10,6 +10,7 @@ import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
+import dev.dispatch.engine.store.outbox.OutboxReader;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.OutboxTable;
 import dev.dispatch.engine.store.outbox.RelayNotifier;
@@ -158,8 +159,7 @@ public final class WorkerStore {
         InstantSource clock = InstantSource.system();
         // Each type of store has an outbox, because saves write the follow-ups of turns there
         OutboxRelay relay = new OutboxRelay(
-                new OutboxTable(connections.saves()),
-                reader.deadRowScanner(),
+                new OutboxReader(new OutboxTable(connections.saves()), reader.deadRowScanner(), clock),
                 KeyTable.readerForRelay(connections.saves()),
                 relayed,
                 clock);

@@ -19,6 +19,7 @@ import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.ApplyOutbox;
 import dev.dispatch.engine.store.outbox.DeadRowScanner;
+import dev.dispatch.engine.store.outbox.OutboxReader;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.OutboxTable;
 import dev.dispatch.engine.store.save.FencedTable;
@@ -27,6 +28,7 @@ import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.Database;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,12 +72,15 @@ final class RelayedRoster implements OutboxRelay.Kind {
     RelayedRoster(WorkerTable table, Database lookups, int maxMessages) {
         this.table = table;
         this.maxMessages = maxMessages;
+        InstantSource clock = () -> Instant.ofEpochMilli(now);
         this.relay = new OutboxRelay(
-                new OutboxTable(table.database()),
-                new DeadRowScanner(lookups, scans::add, this::nanoTime),
+                new OutboxReader(
+                        new OutboxTable(table.database()),
+                        new DeadRowScanner(lookups, scans::add, this::nanoTime),
+                        clock),
                 KeyTable.readerForRelay(table.database()),
                 Map.of(SITES.kind(), this),
-                () -> Instant.ofEpochMilli(now));
+                clock);
         when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
         when(requests.submitOnce(any(), anyLong())).then(call -> {
             ApplyOutbox command =

@@ -30,7 +30,6 @@ import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.save.CommitLoop;
 import dev.dispatch.engine.store.save.CommitStatus;
 import dev.dispatch.engine.store.save.CrashCheck;
-import dev.dispatch.engine.store.save.Relay;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
@@ -179,7 +178,7 @@ class WorkerStoreTests {
     }
 
     private CommitLoop loop(LongSupplier nanoTime) {
-        Relay idle = mock(Relay.class, withSettings().stubOnly());
+        OutboxRelay idle = mock(OutboxRelay.class, withSettings().stubOnly());
         when(idle.untilPass()).thenReturn(1_000L);
         CommitLoop created = new CommitLoop(
                 table,

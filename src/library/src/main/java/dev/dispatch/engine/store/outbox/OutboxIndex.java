@@ -38,7 +38,7 @@ sealed class OutboxIndex permits BoundedIndex {
             "SELECT " + ROW_COLUMNS + ", o.state FROM dispatch_outbox o WHERE o.id IN (:ids) ORDER BY o.id";
 
     /** Rows up to this size can be read before they are chosen, because they cannot exceed the bytes of a page. */
-    private static final int SMALL_BYTES = PageBuilder.MAX_BYTES / (OutboxRelay.PAGE + 1);
+    private static final int SMALL_BYTES = OutboxPage.MAX_BYTES / (OutboxRelay.PAGE + 1);
 
     private static final String SELECT_NAMED = """
             SELECT %s, octet_length(o.state) AS bytes, \

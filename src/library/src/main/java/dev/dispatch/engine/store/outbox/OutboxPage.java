@@ -7,6 +7,9 @@ import java.util.List;
  */
 public record OutboxPage(List<PendingRow> rows, Rest rest) {
 
+    /** A page ends with the row that exceeds this size. */
+    public static final int MAX_BYTES = 4 << 20;
+
     /** What the outbox has besides, apart from the rows that the {@link WorkerBackoff} postpones. */
     public enum Rest {
         NONE,

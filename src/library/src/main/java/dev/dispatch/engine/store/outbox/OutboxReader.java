@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the pages of the relay from the {@link OutboxTable}. Not thread-safe. */
-final class OutboxReader implements OutboxRelay.PageReader {
+public final class OutboxReader implements OutboxRelay.PageReader {
 
     private final OutboxTable table;
     private final DeadRowScanner deadRows;
@@ -20,7 +20,7 @@ final class OutboxReader implements OutboxRelay.PageReader {
 
     private @Nullable OutboxPass pass;
 
-    OutboxReader(OutboxTable table, DeadRowScanner deadRows, InstantSource clock) {
+    public OutboxReader(OutboxTable table, DeadRowScanner deadRows, InstantSource clock) {
         this.table = table;
         this.deadRows = deadRows;
         this.clock = clock;

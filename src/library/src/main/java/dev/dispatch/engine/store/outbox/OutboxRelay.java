@@ -8,7 +8,6 @@ import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxPage.Rest;
-import dev.dispatch.engine.store.save.Relay;
 import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.OutboxReceipt;
@@ -39,11 +38,13 @@ import org.jspecify.annotations.Nullable;
  *       that had to wait.
  * </ul>
  *
- * <p>Only the save loop calls it, except for {@link #requestPass}.
+ * <p>Only the save loop calls it, between two saves, except for {@link #requestPass}. The loop passes the
+ * {@code loaded} rosters that may be changed, each with the mark of its last save. The methods that apply rows return
+ * how long their save may wait. Times are in milliseconds.
  *
  * <p>A wake-up call does not carry the rows, because a late call could then apply a row again.
  */
-public final class OutboxRelay implements Relay {
+public final class OutboxRelay {
 
     public static final int PAGE = 500;
 
@@ -66,7 +67,7 @@ public final class OutboxRelay implements Relay {
     private static final long GRACE_MILLIS_PER_WORKER = 1;
 
     /** Rows stay in memory while their answer is late. Beyond this size, further late rows count as refused. */
-    private static final long MAX_LATE_BYTES = 2L * PageBuilder.MAX_BYTES;
+    private static final long MAX_LATE_BYTES = 2L * OutboxPage.MAX_BYTES;
 
     /** What the relay needs of a kind. */
     public interface Kind {
@@ -126,11 +127,6 @@ public final class OutboxRelay implements Relay {
     private volatile long stuckAt;
 
     /** {@code kinds} may grow later. */
-    public OutboxRelay(
-            OutboxTable table, DeadRowScanner deadRows, KeyReader keys, Map<String, Kind> kinds, InstantSource clock) {
-        this(new OutboxReader(table, deadRows, clock), keys, kinds, clock);
-    }
-
     public OutboxRelay(PageReader pages, KeyReader keys, Map<String, Kind> kinds, InstantSource clock) {
         this.pages = pages;
         this.keys = keys;
@@ -138,7 +134,7 @@ public final class OutboxRelay implements Relay {
         this.clock = clock;
     }
 
-    @Override
+    /** Applies the rows of workers that wake-up calls have named. A pass finds the rows that remain. */
     public long applyWorkers(Set<WorkerId> named, Map<RosterId, Mark> loaded, RosterRequests requests) {
         Set<RosterId> writable = writable(loaded);
         Set<WorkerId> due = new HashSet<>(named);
@@ -158,13 +154,13 @@ public final class OutboxRelay implements Relay {
         return workers.values().stream().anyMatch(WorkerRows::hasRepeats) ? EARLY_SAVE_MILLIS : SAVE_MILLIS;
     }
 
-    @Override
+    /** Makes a pass over the whole outbox due. Any thread may call it. */
     public void requestPass() {
         stuckAt = 0;
         needsPass = true;
     }
 
-    @Override
+    /** The time until the next page of a pass is due. */
     public long untilPass() {
         long now = clock.millis();
         if (needsPass || isInPass) {
@@ -174,7 +170,9 @@ public final class OutboxRelay implements Relay {
         return pause > 0 && backoff.isEmpty() ? POLL_MILLIS : pause; // the poll can wait for the next review
     }
 
-    @Override
+    /**
+     * Applies the next page of a pass. A save must come first, so that the page has no rows which are applied already.
+     */
     public long continuePass(Map<RosterId, Mark> loaded, RosterRequests requests) {
         if (!isInPass) {
             isInPass = true;

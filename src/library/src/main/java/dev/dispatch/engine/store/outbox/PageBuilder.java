@@ -11,9 +11,6 @@ import java.util.TreeMap;
 /** Chooses the rows of one {@link OutboxPage} from entries of the index, and then reads them. Not thread-safe. */
 final class PageBuilder {
 
-    /** A page ends with the row that exceeds this size. */
-    static final int MAX_BYTES = 4 << 20;
-
     final OutboxIndex index;
     private final LastRowsCache lastRows;
     private final long now;
@@ -58,7 +55,7 @@ final class PageBuilder {
     }
 
     boolean hasRoom() {
-        return bytes < MAX_BYTES;
+        return bytes < OutboxPage.MAX_BYTES;
     }
 
     boolean isFull() {

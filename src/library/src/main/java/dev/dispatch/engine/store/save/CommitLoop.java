@@ -15,6 +15,7 @@ import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.member.transport.BatchScope;
@@ -128,7 +129,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
 
     // The outbox
 
-    private final Relay relay;
+    private final OutboxRelay relay;
 
     // A call that names one worker has its own queue, so batches cannot crowd it out. Most messages come in such calls
     private final BlockingQueue<WorkerId> namedAlone = new ArrayBlockingQueue<>(MAX_NAMED);
@@ -156,7 +157,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
      */
     public CommitLoop(
             FencedTable table,
-            Relay relay,
+            OutboxRelay relay,
             Instances instances,
             Acknowledgments acknowledgments,
             HeapBudget heap,

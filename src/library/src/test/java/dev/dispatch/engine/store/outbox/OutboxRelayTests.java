@@ -110,7 +110,7 @@ class OutboxRelayTests {
         OutboxRelay relay = relay(pages, writableKind());
 
         for (String name : List.of("Ada", "Bob", "Cyd", "Ada", "Bob", "Cyd")) {
-            PendingRow large = row(name, name.charAt(0), false, new byte[PageBuilder.MAX_BYTES]);
+            PendingRow large = row(name, name.charAt(0), false, new byte[OutboxPage.MAX_BYTES]);
             when(pages.readPass(any(), any())).thenReturn(OutboxPage.of(List.of(large)));
             relay.continuePass(Map.of(ROSTER, Mark.NONE), requests);
             second++;

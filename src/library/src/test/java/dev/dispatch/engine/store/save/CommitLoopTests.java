@@ -55,7 +55,7 @@ class CommitLoopTests {
     private final SimulatedRows rows = new SimulatedRows();
     private final CommitStatus status =
             new CommitStatus(Meters.NONE, DispatchProperties.Acknowledge.PREFER_STORED, cluster::nanos);
-    private final Relay relay = mock();
+    private final OutboxRelay relay = mock();
     private final InstantSource clock = () -> Instant.ofEpochMilli(cluster.millis);
     private CommitLoop loop = loop(relay);
 
@@ -378,7 +378,7 @@ class CommitLoopTests {
         return marks.getValue();
     }
 
-    private CommitLoop loop(Relay outbox) {
+    private CommitLoop loop(OutboxRelay outbox) {
         CommitLoop created = new CommitLoop(
                 table(),
                 outbox,
