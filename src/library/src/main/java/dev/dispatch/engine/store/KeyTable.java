@@ -4,7 +4,9 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.PendingRow;
+import dev.dispatch.engine.store.save.FencedTable;
 import dev.dispatch.grid.roster.OutboxReceipt;
+import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.Upsert;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -80,5 +84,24 @@ final class KeyTable {
                         keys.stream().map(Id::digest).toArray(String[]::new),
                         row -> expiries.put(new Id(row.getString(1), row.getString(2)), row.getLong(3)));
         return expiries;
+    }
+
+    /** Deletes expired idempotency keys, also those of kinds that no instance has any more. */
+    record ExpiredKeyCleanup(Supplier<Database> connections) implements FencedTable.Cleanup {
+        /** A key stays this long after its expiry, because the clock of its owner may be behind. */
+        static final long GRACE_MILLIS = 600_000;
+
+        @Override
+        public boolean runBatch(Set<RosterId> loaded, int rows, long now) {
+            Database database = connections.get();
+            long time = now - GRACE_MILLIS;
+            // Even a deletion without rows would lock the file of SQLite
+            boolean hasExpired = database.query(jdbc -> {
+                Long earliest = jdbc.queryForObject("SELECT min(expires_at) FROM dispatch_keys", Long.class);
+                return earliest != null && earliest < time;
+            });
+            String delete = database.dialect().delete(UPSERT, "expires_at < ?", rows);
+            return hasExpired && database.write(jdbc -> jdbc.update(delete, time)) == rows;
+        }
     }
 }

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.store.outbox.DeadRowScanner;
-import dev.dispatch.engine.store.outbox.OutboxBacklog;
 import dev.dispatch.engine.store.outbox.OutboxTable;
+import dev.dispatch.engine.store.outbox.OutboxTable.Backlog;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerName;
@@ -71,7 +71,7 @@ public final class StoreReader {
     }
 
     /** What waits in the outbox, for all kinds. Fails as {@link #findEnded} does. */
-    public List<OutboxBacklog> outboxBacklog() {
+    public List<Backlog> outboxBacklog() {
         return lookUp(lookups, new OutboxTable(database)::backlog);
     }
 

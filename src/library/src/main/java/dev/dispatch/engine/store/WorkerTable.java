@@ -5,6 +5,7 @@ import static dev.dispatch.engine.store.WorkerColumn.TABLE;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.store.KeyTable.ExpiredKeyCleanup;
 import dev.dispatch.engine.store.save.FencedTable;
 import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.roster.RosterId;

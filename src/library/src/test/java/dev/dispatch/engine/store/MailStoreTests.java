@@ -17,6 +17,7 @@ import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.store.KeyTable.ExpiredKeyCleanup;
 import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxRows;
 import dev.dispatch.engine.store.outbox.PendingRow;

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.store.StoreInternals;
-import dev.dispatch.engine.store.outbox.OutboxBacklog;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.OutboxTable;
+import dev.dispatch.engine.store.outbox.OutboxTable.Backlog;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.ItemApplication;
 import dev.dispatch.fixtures.ItemApplication.Item;
@@ -59,8 +59,8 @@ class UnknownOperationTests {
             items.onCommit().enlist("Bo", new Item("asleep", 0, 0, 0));
         });
 
-        await().untilAsserted(() ->
-                assertThat(outbox.backlog()).map(OutboxBacklog::rows).containsExactly(OutboxRelay.PAGE + 2L));
+        await().untilAsserted(
+                        () -> assertThat(outbox.backlog()).map(Backlog::rows).containsExactly(OutboxRelay.PAGE + 2L));
         assertThat(items.find("Bo")).isPresent();
         assertThat(items.find("Ada").orElseThrow().state().shape()).isEqualTo("before");
         assertThat(log.toString()).containsOnlyOnce("operation FUTURE");

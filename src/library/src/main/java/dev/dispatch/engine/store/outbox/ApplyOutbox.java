@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * rows; see {@link OutboxHandler#apply}.
  *
  * @param limit of a mailbox
- * @param keepsDeadlineOrder whether messages can go before a {@link MissedDeadline}. Needs
- *     {@code ProtocolFeature.MESSAGES_BEFORE_DEADLINES}
+ * @param keepsDeadlineOrder whether messages can go before an {@linkplain OutboxHolds#goesBeforeOverdueTurn overdue
+ *     turn}. Needs {@code ProtocolFeature.MESSAGES_BEFORE_DEADLINES}
  */
 public record ApplyOutbox(
         Mark from, List<Change> changes, int limit, long now, long clusterTime, boolean keepsDeadlineOrder)
@@ -153,6 +153,8 @@ public record ApplyOutbox(
     /** A message goes before a turn that is due at the same time. */
     private long dueAt(WorkerRoster roster, Message message) {
         WorkerSnapshot worker = keepsDeadlineOrder ? roster.findAsStored(message.name()) : null;
-        return worker != null && MissedDeadline.waitsFor(worker, message.sentAt(), now) ? worker.nextTurnAt() : now;
+        return worker != null && OutboxHolds.goesBeforeOverdueTurn(worker, message.sentAt(), now)
+                ? worker.nextTurnAt()
+                : now;
     }
 }

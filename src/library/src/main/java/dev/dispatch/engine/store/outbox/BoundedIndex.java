@@ -1,6 +1,7 @@
 package dev.dispatch.engine.store.outbox;
 
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.store.outbox.DeadRowScanner.LiveRows;
 import dev.dispatch.grid.sql.Dialect;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.store.outbox;
 
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.store.outbox.OutboxIndex.LastRows;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.store.outbox;
 
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.store.outbox.DeadRowScanner.LiveRows;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Database;
@@ -42,6 +43,13 @@ public final class OutboxTable {
             WHERE w.kind = o.kind AND w.roster = o.roster AND w.name = o.name) END AS is_overdue \
             FROM dispatch_outbox o WHERE o.id > ? ORDER BY o.id""";
 
+    /**
+     * The rows of one kind that wait in the outbox.
+     *
+     * @param oldestAt when the oldest row was written, in epoch milliseconds
+     */
+    public record Backlog(String kind, long rows, long oldestAt) {}
+
     private final Database database;
 
     public OutboxTable(Database database) {
@@ -80,10 +88,10 @@ public final class OutboxTable {
     }
 
     /** Counts the rows of all kinds, also of those that this instance lacks. Sorted by kind. */
-    public List<OutboxBacklog> backlog() {
+    public List<Backlog> backlog() {
         return database.query(jdbc -> jdbc.query(
                 "SELECT kind, count(*), min(created_at) FROM dispatch_outbox GROUP BY kind ORDER BY kind",
-                (row, index) -> new OutboxBacklog(row.getString(1), row.getLong(2), row.getLong(3))));
+                (row, index) -> new Backlog(row.getString(1), row.getLong(2), row.getLong(3))));
     }
 
     /** Deletes applied rows, each given with its kind, in the transaction of a save. */

@@ -2,6 +2,7 @@ package dev.dispatch.engine.store.outbox;
 
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxIndex.Entry;
+import dev.dispatch.engine.store.outbox.OutboxIndex.LastRows;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,8 +68,11 @@ final class PageBuilder {
                 chosen.keySet().stream().filter(id -> !read.containsKey(id)).toList();
         index.rows(unread).forEach(row -> read.put(row.receipt().id(), row));
         List<PendingRow> rows = read.values().stream()
-                .map(row -> row.before(
-                        Objects.requireNonNull(chosen.get(row.receipt().id()))))
+                .map(row -> {
+                    LastRows last =
+                            Objects.requireNonNull(chosen.get(row.receipt().id()));
+                    return row.before(last.holding(), last.terminate());
+                })
                 .toList();
         return new OutboxPage(rows, rest);
     }

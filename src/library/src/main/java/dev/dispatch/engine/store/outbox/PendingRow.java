@@ -48,7 +48,8 @@ public record PendingRow(
         return new PendingRow(roster, receipt, operation, name, null, enlistAt, isFollowed, isTerminated);
     }
 
-    PendingRow before(LastRows last) {
+    /** This row, given the ids of its worker's last row other than SEND, and of its last TERMINATE; 0 for none. */
+    PendingRow before(long lastHolding, long lastTerminate) {
         return new PendingRow(
                 roster,
                 receipt,
@@ -56,7 +57,7 @@ public record PendingRow(
                 worker,
                 message,
                 enlistAt,
-                last.holding() > receipt.id(),
-                last.terminate() > receipt.id());
+                lastHolding > receipt.id(),
+                lastTerminate > receipt.id());
     }
 }
