@@ -26,7 +26,7 @@ import dev.dispatch.engine.store.PauseTable;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.membership.Overview;
-import dev.dispatch.engine.store.outbox.CurrentTransaction;
+import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
 import dev.dispatch.engine.store.save.CrashCheck;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.TurnLoop;

@@ -4,7 +4,7 @@ import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
-import dev.dispatch.engine.store.outbox.OutboxWriter;
+import dev.dispatch.engine.store.outbox.writer.OutboxWriter;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.RosterClient;

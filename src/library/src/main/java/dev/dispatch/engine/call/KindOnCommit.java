@@ -2,9 +2,9 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.OutboxRow.Operation;
-import dev.dispatch.engine.store.outbox.CurrentTransaction;
-import dev.dispatch.engine.store.outbox.ListenerRows;
-import dev.dispatch.engine.store.outbox.OutboxWriter;
+import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
+import dev.dispatch.engine.store.outbox.writer.ListenerRows;
+import dev.dispatch.engine.store.outbox.writer.OutboxWriter;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.worker.Workers;
 import java.util.List;

@@ -13,7 +13,7 @@ import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.store.outbox.CurrentTransaction;
+import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.FailureLog;

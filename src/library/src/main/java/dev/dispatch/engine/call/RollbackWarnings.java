@@ -1,6 +1,6 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.store.outbox.CurrentTransaction;
+import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.worker.Workers;
 import java.util.Set;

@@ -7,7 +7,7 @@ import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.store.outbox.OutboxColumns;
+import dev.dispatch.engine.store.outbox.table.OutboxColumns;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.Database;

@@ -3,7 +3,7 @@ package dev.dispatch.engine.store;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.store.outbox.OutboxTable;
+import dev.dispatch.engine.store.outbox.table.OutboxTable;
 import dev.dispatch.engine.store.save.FencedTable.Committed;
 import dev.dispatch.engine.store.save.FencedTable.Outcome;
 import dev.dispatch.engine.store.save.FencedTable.Rejected;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.store.outbox.DeadRowScanner;
-import dev.dispatch.engine.store.outbox.OutboxTable;
-import dev.dispatch.engine.store.outbox.OutboxTable.Backlog;
+import dev.dispatch.engine.store.outbox.table.DeadRowScanner;
+import dev.dispatch.engine.store.outbox.table.OutboxTable;
+import dev.dispatch.engine.store.outbox.table.OutboxTable.Backlog;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerName;

@@ -6,7 +6,7 @@ import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.outbox.OutboxHolds;
-import dev.dispatch.engine.store.outbox.OutboxTable;
+import dev.dispatch.engine.store.outbox.table.OutboxTable;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.Database;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.store.outbox.OutboxInserter;
+import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.grid.sql.EmbeddedDatabaseCheck;

@@ -7,8 +7,8 @@ import static org.mockito.Mockito.doThrow;
 import static org.mockito.Mockito.spy;
 
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.store.outbox.OutboxInserter;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
+import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.grid.sql.Database;

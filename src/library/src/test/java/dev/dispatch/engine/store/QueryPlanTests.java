@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.store.outbox.OutboxInserter;
+import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.engine.store.save.FencedTable;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;

@@ -13,7 +13,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.engine.store.outbox.OutboxTable;
+import dev.dispatch.engine.store.outbox.table.OutboxTable;
 import dev.dispatch.engine.store.save.FencedTable.Committed;
 import dev.dispatch.engine.store.save.FencedTable.Outcome;
 import dev.dispatch.engine.store.save.FencedTable.StaleEpoch;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.store.outbox.OutboxInserter;
+import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.sql.TableNames;

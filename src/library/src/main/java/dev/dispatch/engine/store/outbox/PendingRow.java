@@ -49,7 +49,7 @@ public record PendingRow(
     }
 
     /** This row, given the ids of its worker's last row other than SEND, and of its last TERMINATE; 0 for none. */
-    PendingRow before(long lastHolding, long lastTerminate) {
+    public PendingRow before(long lastHolding, long lastTerminate) {
         return new PendingRow(
                 roster,
                 receipt,

@@ -18,7 +18,7 @@ public record RelayNotifier(BatchingRosters rosters) {
      * The most workers that one wake-up call names. With more, the commit is a fan-out. Its call names no workers, so
      * that it does not delay other commits.
      */
-    static final int MAX_NAMED = 100;
+    public static final int MAX_NAMED = 100;
 
     /** A wake-up call for the rows of these workers, or of all workers if it names none. */
     public record WakeUp(List<WorkerId> workers) {}

@@ -52,10 +52,10 @@ public final class WorkerBackoff {
 
     private long passEndedAt;
 
-    WorkerBackoff() {}
+    public WorkerBackoff() {}
 
     /** How many rows a worker gets now, if its oldest row has this id. */
-    int quota(WorkerId worker, long firstId, long now) {
+    public int quota(WorkerId worker, long firstId, long now) {
         if (late.contains(worker)) {
             return 0;
         }

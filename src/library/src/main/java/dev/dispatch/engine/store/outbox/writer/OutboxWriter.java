@@ -1,7 +1,8 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.writer;
 
 import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.store.outbox.RelayNotifier;
 import java.util.Set;
 import java.util.function.LongSupplier;
 

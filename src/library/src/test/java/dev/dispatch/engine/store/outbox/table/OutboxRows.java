@@ -1,5 +1,7 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.table;
 
+import dev.dispatch.engine.store.outbox.PendingRow;
+import dev.dispatch.engine.store.outbox.WorkerBackoff;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Database;
 import java.time.InstantSource;

@@ -1,7 +1,7 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.table;
 
 import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.store.outbox.OutboxIndex.LastRows;
+import dev.dispatch.engine.store.outbox.table.OutboxIndex.LastRows;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,8 +1,11 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.table;
 
 import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.store.outbox.OutboxIndex.Entry;
+import dev.dispatch.engine.store.outbox.OutboxPage;
 import dev.dispatch.engine.store.outbox.OutboxPage.Rest;
+import dev.dispatch.engine.store.outbox.OutboxRelay;
+import dev.dispatch.engine.store.outbox.WorkerBackoff;
+import dev.dispatch.engine.store.outbox.table.OutboxIndex.Entry;
 import dev.dispatch.grid.roster.RosterId;
 import java.time.InstantSource;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.writer;
 
 import static java.util.concurrent.TimeUnit.MICROSECONDS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.store.outbox.RelayNotifier;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.List;
 import java.util.Queue;

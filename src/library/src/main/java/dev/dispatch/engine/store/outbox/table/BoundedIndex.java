@@ -1,7 +1,8 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.table;
 
 import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.store.outbox.DeadRowScanner.LiveRows;
+import dev.dispatch.engine.store.outbox.PendingRow;
+import dev.dispatch.engine.store.outbox.table.DeadRowScanner.LiveRows;
 import dev.dispatch.grid.sql.Dialect;
 import java.util.Collection;
 import java.util.List;

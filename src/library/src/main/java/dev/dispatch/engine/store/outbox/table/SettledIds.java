@@ -1,4 +1,4 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.table;
 
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,7 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.table;
 
-import dev.dispatch.engine.store.outbox.OutboxIndex.Position;
+import dev.dispatch.engine.store.outbox.OutboxRelay;
+import dev.dispatch.engine.store.outbox.table.OutboxIndex.Position;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.grid.sql.StoreException;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.writer;
 
 import java.lang.reflect.Method;
 import java.util.List;

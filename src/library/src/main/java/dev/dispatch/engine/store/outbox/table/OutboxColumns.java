@@ -1,9 +1,10 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.table;
 
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Upsert;
@@ -26,7 +27,8 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class OutboxColumns {
 
-    static final String NAMES = "kind, roster, name, operation, created_at, state, next_turn_at, schedule, trace";
+    public static final String NAMES =
+            "kind, roster, name, operation, created_at, state, next_turn_at, schedule, trace";
 
     /** The database generates the key. */
     public static final Upsert INSERT = new Upsert("dispatch_outbox", NAMES, 0);

@@ -1,6 +1,7 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.writer;
 
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.store.outbox.RelayNotifier;
 import dev.dispatch.grid.time.Alarm;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,8 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.writer;
 
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.store.outbox.table.OutboxColumns;
+import dev.dispatch.engine.store.outbox.table.OutboxTable;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.EmbeddedDatabaseCheck;
 import dev.dispatch.grid.sql.StoreException;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.writer;
 
 import java.util.Objects;
 import org.springframework.beans.factory.BeanFactoryUtils;

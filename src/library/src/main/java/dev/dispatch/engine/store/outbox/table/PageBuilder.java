@@ -1,8 +1,11 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.table;
 
 import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.store.outbox.OutboxIndex.Entry;
-import dev.dispatch.engine.store.outbox.OutboxIndex.LastRows;
+import dev.dispatch.engine.store.outbox.OutboxPage;
+import dev.dispatch.engine.store.outbox.OutboxRelay;
+import dev.dispatch.engine.store.outbox.PendingRow;
+import dev.dispatch.engine.store.outbox.table.OutboxIndex.Entry;
+import dev.dispatch.engine.store.outbox.table.OutboxIndex.LastRows;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,8 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.table;
 
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.store.outbox.DeadRowScanner.LiveRows;
+import dev.dispatch.engine.store.outbox.OutboxHolds;
+import dev.dispatch.engine.store.outbox.table.DeadRowScanner.LiveRows;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Database;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.RowMapper;
 
 /**
- * Reads and deletes the rows of {@code dispatch_outbox}, on the connections of the store. {@link OutboxInserter} and
+ * Reads and deletes the rows of {@code dispatch_outbox}, on the connections of the store. {@code OutboxInserter} and
  * saves insert them. Thread-safe.
  */
 public final class OutboxTable {

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.writer;
 
 import dev.dispatch.grid.sql.StoreException;
 import java.util.Collection;

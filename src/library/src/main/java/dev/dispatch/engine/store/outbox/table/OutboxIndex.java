@@ -1,7 +1,10 @@
-package dev.dispatch.engine.store.outbox;
+package dev.dispatch.engine.store.outbox.table;
 
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.store.outbox.OutboxPage;
+import dev.dispatch.engine.store.outbox.OutboxRelay;
+import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Dialect;
 import java.sql.ResultSet;
