@@ -2,7 +2,7 @@ package dev.dispatch.simulation;
 
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.store.MemberList;
+import dev.dispatch.engine.store.tables.MemberList;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedReceivers.Target;

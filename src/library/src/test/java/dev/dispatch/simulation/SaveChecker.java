@@ -6,7 +6,7 @@ import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.store.SimulatedRows;
+import dev.dispatch.engine.store.tables.SimulatedRows;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.store.StoreTable;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;

@@ -1,6 +1,6 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.store.SimulatedRows;
+import dev.dispatch.engine.store.tables.SimulatedRows;
 import dev.dispatch.grid.sql.SimulatedStandby;
 import dev.dispatch.grid.sql.StoreException;
 import java.util.ArrayList;

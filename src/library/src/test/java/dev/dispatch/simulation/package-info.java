@@ -3,7 +3,7 @@
  * the database. Begin with {@link WorkerSimulation}.
  *
  * <ul>
- *   <li>The {@code Simulated} classes are the models. Those of the tables are in {@code engine.store}.
+ *   <li>The {@code Simulated} classes are the models. Those of the tables are in {@code engine.store.tables}.
  *   <li>{@link FaultInjector} and {@link FaultScript} cause the faults.
  *   <li>The {@code Checker} classes check each {@link Invariant}, and must find each {@link PlantedBug}.
  * </ul>

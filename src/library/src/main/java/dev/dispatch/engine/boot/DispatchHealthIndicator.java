@@ -1,7 +1,7 @@
 package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.Engine;
-import dev.dispatch.engine.store.save.CommitStatus;
+import dev.dispatch.engine.store.CommitStatus;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.store.StoreHealth;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 /**
- * Keeps workers in a database. Begin with {@link WorkerStore}, which opens the tables and starts the loop.
+ * Keeps workers in a database. Begin with {@link CommitLoop}, which decides what to load and save, and when.
+ * {@link WorkerStore} opens the database, and starts that loop.
  *
- * <p>{@code save} decides what to write and when, and {@link SaveTransaction} writes it. {@code outbox} relays the
- * changes of transactions, and {@code membership} decides which instances may act. {@link WorkerColumn} maps a worker
- * to its row, and says how to add a column.
+ * <p>The store is the truth, so each save is a compare-and-set. The SQL is in {@code tables}. {@code outbox} relays the
+ * changes of transactions, and {@code membership} decides which instances may act.
  */
 @NullMarked
 package dev.dispatch.engine.store;

@@ -1,5 +1,8 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.store.tables.OpenStores;
+import dev.dispatch.engine.store.tables.WorkerSchema;
+import dev.dispatch.engine.store.tables.WorkerTable;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.grid.sql.Database;

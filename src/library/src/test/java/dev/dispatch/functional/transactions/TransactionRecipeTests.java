@@ -221,7 +221,7 @@ class TransactionRecipeTests {
         return ItemApplication.in(dispatch)
                 .storingIn(pool)
                 .sources(Application.class, Journals.class, Listener.class)
-                .run("--logging.level.dev.dispatch.engine.store.save=warn");
+                .run("--logging.level.dev.dispatch.engine.store=warn");
     }
 
     private static Workers<String> journals(ConfigurableApplicationContext instance) {

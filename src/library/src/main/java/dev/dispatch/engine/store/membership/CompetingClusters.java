@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.engine.store.InstanceTable;
-import dev.dispatch.engine.store.InstanceTable.ClusterRow;
-import dev.dispatch.engine.store.InstanceTable.InstanceRow;
-import dev.dispatch.engine.store.MemberList;
+import dev.dispatch.engine.store.tables.InstanceTable;
+import dev.dispatch.engine.store.tables.InstanceTable.ClusterRow;
+import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
+import dev.dispatch.engine.store.tables.MemberList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

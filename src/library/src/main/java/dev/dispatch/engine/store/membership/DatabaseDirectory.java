@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.engine.store.InstanceTable.InstanceRow;
+import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
 import dev.dispatch.grid.member.network.InstanceDirectory;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.engine.store.HeartbeatTimes;
-import dev.dispatch.engine.store.InstanceTable.Identity;
-import dev.dispatch.engine.store.InstanceTable.InstanceRow;
+import dev.dispatch.engine.store.tables.HeartbeatTimes;
+import dev.dispatch.engine.store.tables.InstanceTable.Identity;
+import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.engine.store.HeartbeatTimes;
-import dev.dispatch.engine.store.InstanceTable.InstanceRow;
+import dev.dispatch.engine.store.tables.HeartbeatTimes;
+import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;

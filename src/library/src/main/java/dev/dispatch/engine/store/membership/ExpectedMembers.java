@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.engine.store.MemberList;
 import dev.dispatch.engine.store.membership.LocalMember.Peer;
+import dev.dispatch.engine.store.tables.MemberList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.engine.store.HeartbeatTimes;
-import dev.dispatch.engine.store.InstanceTable;
-import dev.dispatch.engine.store.InstanceTable.ClusterRow;
-import dev.dispatch.engine.store.InstanceTable.Contents;
-import dev.dispatch.engine.store.InstanceTable.Identity;
-import dev.dispatch.engine.store.InstanceTable.InstanceRow;
-import dev.dispatch.engine.store.MemberList;
-import dev.dispatch.engine.store.PauseTable;
+import dev.dispatch.engine.store.tables.HeartbeatTimes;
+import dev.dispatch.engine.store.tables.InstanceTable;
+import dev.dispatch.engine.store.tables.InstanceTable.ClusterRow;
+import dev.dispatch.engine.store.tables.InstanceTable.Contents;
+import dev.dispatch.engine.store.tables.InstanceTable.Identity;
+import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
+import dev.dispatch.engine.store.tables.MemberList;
+import dev.dispatch.engine.store.tables.PauseTable;
 import dev.dispatch.grid.sql.StoreException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;

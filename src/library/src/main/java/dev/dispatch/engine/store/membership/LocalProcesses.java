@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.engine.store.InstanceTable.Identity;
+import dev.dispatch.engine.store.tables.InstanceTable.Identity;
 import dev.dispatch.grid.member.HostName;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.engine.store.HeartbeatTimes;
-import dev.dispatch.engine.store.MemberList;
 import dev.dispatch.engine.store.membership.LocalMember.Peer;
+import dev.dispatch.engine.store.tables.HeartbeatTimes;
+import dev.dispatch.engine.store.tables.MemberList;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.cluster.PermitSource;
 import dev.dispatch.grid.cluster.checks.FreezeDetector;

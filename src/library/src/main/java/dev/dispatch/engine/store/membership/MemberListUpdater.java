@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.engine.store.HeartbeatTimes;
-import dev.dispatch.engine.store.MemberList;
 import dev.dispatch.engine.store.membership.LocalMember.Peer;
+import dev.dispatch.engine.store.tables.HeartbeatTimes;
+import dev.dispatch.engine.store.tables.MemberList;
 import dev.dispatch.grid.sql.StoreException;
 import java.time.Duration;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.membership;
 
 import dev.dispatch.engine.cluster.KindPause;
-import dev.dispatch.engine.store.HeartbeatTimes;
-import dev.dispatch.engine.store.InstanceTable.InstanceRow;
-import dev.dispatch.engine.store.MemberList;
+import dev.dispatch.engine.store.tables.HeartbeatTimes;
+import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
+import dev.dispatch.engine.store.tables.MemberList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -2,8 +2,8 @@ package dev.dispatch.engine.store.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.store.InstanceTable.Identity;
-import dev.dispatch.engine.store.InstanceTable.InstanceRow;
+import dev.dispatch.engine.store.tables.InstanceTable.Identity;
+import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.List;

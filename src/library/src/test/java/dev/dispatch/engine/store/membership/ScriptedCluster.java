@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.engine.store.ClockedInstanceTable;
-import dev.dispatch.engine.store.InstanceTable.Identity;
-import dev.dispatch.engine.store.MemberList;
 import dev.dispatch.engine.store.membership.LocalMember.Peer;
+import dev.dispatch.engine.store.tables.ClockedInstanceTable;
+import dev.dispatch.engine.store.tables.InstanceTable.Identity;
+import dev.dispatch.engine.store.tables.MemberList;
 import dev.dispatch.grid.cluster.Permit;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,0 +1,78 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.store.tables.FencedTable;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.sql.StoreException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Deletes expired rows after the saves, in small batches. A failure only postpones the work, and is no outage. Not
+ * thread-safe.
+ */
+final class Housekeeping {
+    private static final int MAX_ROWS = 1_000;
+    private static final long RETRY_MILLIS = 1_000;
+    private static final long INTERVAL_MILLIS = 60_000;
+    private static final Logger log = LoggerFactory.getLogger(Housekeeping.class);
+
+    /** One sort of work, with its own pace. So a table that fails does not keep the others from shrinking. */
+    private final class Job {
+        final FencedTable.Cleanup cleanup;
+        final IntervalTimer next = new IntervalTimer(nanoTime);
+        int rows = MAX_ROWS;
+
+        Job(FencedTable.Cleanup cleanup) {
+            this.cleanup = cleanup;
+        }
+
+        void run(Set<RosterId> loaded) {
+            long start = nanoTime.getAsLong();
+            try {
+                boolean hasMore = cleanup.runBatch(loaded, rows, clock.millis());
+                // A pause as long as the batch leaves half of the time to saves
+                next.restart(hasMore ? TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - start) : INTERVAL_MILLIS);
+                rows = hasMore ? Math.min(MAX_ROWS, rows + 1) : MAX_ROWS;
+            } catch (StoreException e) {
+                boolean mayBeTooLarge = rows > 1;
+                log.atLevel(mayBeTooLarge ? Level.DEBUG : Level.WARN)
+                        .log("Could not delete expired rows; retrying later. {}", e.getMessage());
+                next.restart(mayBeTooLarge ? RETRY_MILLIS : INTERVAL_MILLIS);
+                rows = Math.max(1, rows / 10);
+            }
+        }
+    }
+
+    private final InstantSource clock;
+    private final LongSupplier nanoTime;
+    private final List<Job> jobs;
+
+    Housekeeping(FencedTable table, InstantSource clock, LongSupplier nanoTime) {
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.jobs = table.cleanups().stream().map(Job::new).toList();
+    }
+
+    /** Runs one batch of each job that is due, and returns the milliseconds until the next batch. */
+    long runIfDue(Supplier<Set<RosterId>> loaded) {
+        long pause = Long.MAX_VALUE;
+        for (Job job : jobs) {
+            if (job.next.isDue()) {
+                Set<RosterId> rosters = loaded.get();
+                if (rosters.isEmpty()) {
+                    return Long.MAX_VALUE;
+                }
+                job.run(rosters);
+            }
+            pause = Math.min(pause, job.next.remainingMillis());
+        }
+        return pause;
+    }
+}

@@ -1,0 +1,154 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.cluster.RosterRequests;
+import dev.dispatch.engine.cluster.RosterRequests.Answers;
+import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.SaveLog.Summary;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.store.ServedRosters;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * What the {@link CommitLoop} knows about the rosters that its instance owns: their summaries as of the last
+ * {@link #refresh}, and the marks of their last saves. Only the thread of the loop calls it, except for
+ * {@link #savedNumber}.
+ */
+final class OwnedRosters {
+
+    /** Longer than the drain before a shutdown, during which rosters move away. */
+    private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    private final ServedRosters rosters;
+    private final RosterRequests requests;
+    private final CommitStatus status;
+    private final LongSupplier nanoTime;
+
+    private Set<RosterId> ids = Set.of();
+
+    /** The latest summary of each roster. A roster that answers late keeps its earlier summary. */
+    private final Map<RosterId, Summary> summaries = new TreeMap<>();
+
+    /** The {@code nanoTime} at which this instance last owned each roster. */
+    private final Map<RosterId, Long> ownedAt = new HashMap<>();
+
+    /**
+     * The mark of each roster's last save, so that the relay of the outbox need not ask for it before each read. A mark
+     * is dropped when it is in doubt. An outdated one is safe: the roster refuses the rows, and a pass applies them
+     * after the next review.
+     */
+    private final Map<RosterId, Mark> marks = new HashMap<>();
+
+    /** The {@link #marks} count only as long as the instance has this permit. */
+    private Permit permitOfMarks = Permit.PENDING;
+
+    /** How far this instance has saved each roster. Unlike a mark, that is never in doubt, and turn loops read it. */
+    private final Map<RosterId, Long> savedNumbers = new ConcurrentHashMap<>();
+
+    OwnedRosters(ServedRosters rosters, RosterRequests requests, CommitStatus status, LongSupplier nanoTime) {
+        this.rosters = rosters;
+        this.requests = requests;
+        this.status = status;
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Asks each roster for its summary, and reports the unsaved changes to the {@link CommitStatus}. Returns the
+     * answers that came in time.
+     */
+    Answers<RosterId, Summary> refresh() {
+        Long now = nanoTime.getAsLong();
+        ids = rosters.own();
+        ids.forEach(id -> ownedAt.put(id, now));
+        Answers<RosterId, Summary> answers =
+                requests.ask(new TreeSet<>(ids), id -> new RosterRequests.Request<>(id, new SaveCommand.Summarize()));
+        summaries.putAll(answers.given());
+        summaries.keySet().removeIf(id -> !ids.contains(id) || answers.absent().contains(id));
+        status.report(summaries, nanoTime.getAsLong());
+        return answers;
+    }
+
+    Set<RosterId> ids() {
+        return ids;
+    }
+
+    Set<RosterId> loaded() {
+        return select(Summary::isLoaded);
+    }
+
+    Set<RosterId> withRejectedWorkers() {
+        return select(summary -> summary.rejected() > 0);
+    }
+
+    private Set<RosterId> select(Predicate<Summary> condition) {
+        return summaries.entrySet().stream()
+                .filter(each -> condition.test(each.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    boolean wasOwnedRecently(RosterId id) {
+        Long time = ownedAt.get(id);
+        return time != null && nanoTime.getAsLong() - time < RECENT_NANOS;
+    }
+
+    /**
+     * Notes a save. The store must have committed the mark, or a later read of the outbox could still find the rows
+     * that this save deletes.
+     */
+    void recordSave(RosterId id, Mark mark, Permit permit) {
+        forgetMarksOfOtherPermit(permit);
+        marks.put(id, mark);
+        savedNumbers.put(id, mark.number());
+    }
+
+    long savedNumber(RosterId id) {
+        return savedNumbers.getOrDefault(id, 0L);
+    }
+
+    /**
+     * Returns the mark of each roster's last save. Leaves out the rosters that are missing, late, or not compared since
+     * the last loss of an instance.
+     */
+    Map<RosterId, Mark> findMarks(Set<RosterId> wanted, Permit permit) {
+        forgetMarksOfOtherPermit(permit);
+        Set<RosterId> unknown = new TreeSet<>(wanted);
+        unknown.removeIf(marks::containsKey);
+        // A request for summaries could get a late answer to the same request of the review
+        marks.putAll(requests.submit(
+                unknown, id -> new WorkerCommand.IfCompared<>(permit.since(), new WorkerCommand.FindStoredMark())));
+        Map<RosterId, Mark> found = new TreeMap<>();
+        wanted.forEach(id -> found.computeIfAbsent(id, marks::get));
+        return found;
+    }
+
+    void forgetMarks(Set<RosterId> inDoubt) {
+        inDoubt.forEach(marks::remove);
+    }
+
+    /** Keeps only the marks that these summaries confirm, because another instance may have saved a roster. */
+    void retainConfirmedMarks(Map<RosterId, Summary> latest) {
+        marks.entrySet().removeIf(each -> {
+            Summary summary = latest.get(each.getKey());
+            return summary == null || !summary.stored().equals(each.getValue());
+        });
+    }
+
+    private void forgetMarksOfOtherPermit(Permit permit) {
+        if (!permit.equals(permitOfMarks)) {
+            marks.clear();
+            permitOfMarks = permit;
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.model.value.RejectedWorker;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.store.StoreLoop;
+import dev.dispatch.grid.store.StoreTable;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deals with the workers whose rows the database rejects, for example because they violate a constraint. It logs each
+ * of them once, and decides when to try them again. The pause doubles while the database accepts none of them. Not
+ * thread-safe.
+ */
+final class RejectedWorkers {
+
+    private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int MAX_LOGGED = 100_000;
+
+    private static final Logger log = LoggerFactory.getLogger(RejectedWorkers.class);
+
+    private final StoreTable table;
+    private final Set<WorkerId> logged = new HashSet<>();
+
+    private int rejectedBefore;
+    private long pause = MIN_PAUSE_NANOS;
+    private long retriedAt;
+
+    RejectedWorkers(StoreTable table) {
+        this.table = table;
+    }
+
+    /** Logs the rejected rows of a checkpoint, unless the log has named their workers before. */
+    void logOnce(RosterId id, RosterCheckpoint checkpoint, List<RejectedWorker> rows) {
+        Map<String, WorkerSnapshot> workers =
+                checkpoint.workers().stream().collect(Collectors.toMap(WorkerSnapshot::name, worker -> worker));
+        for (RejectedWorker row : rows) {
+            if (logged.size() < MAX_LOGGED && logged.add(new WorkerId(id, row.name()))) {
+                WorkerSnapshot worker = workers.get(row.name());
+                if (worker != null) {
+                    StoreLoop.logRejection(table, new StoreTable.Row(id, worker), row.reason());
+                } else {
+                    log.warn(
+                            "{} rejects a change for {} of {}, which is lost when all instances stop: {}",
+                            table.database().place,
+                            row.name(),
+                            id.kind(),
+                            row.reason());
+                }
+            }
+        }
+    }
+
+    /**
+     * Takes the present number of rejected workers. If it returns true, the caller retries them, and the next pause
+     * begins.
+     */
+    boolean beginRetryIfDue(int rejected, long nanoTime) {
+        pause = rejected < rejectedBefore ? MIN_PAUSE_NANOS : pause;
+        rejectedBefore = rejected;
+        if (rejected == 0) {
+            retriedAt = nanoTime;
+        }
+        if (nanoTime - retriedAt < pause) {
+            return false;
+        }
+        retriedAt = nanoTime;
+        pause = Math.min(2 * pause, MAX_PAUSE_NANOS);
+        return true;
+    }
+}

@@ -1,0 +1,67 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.model.SaveLog;
+import dev.dispatch.grid.roster.RosterId;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides when the store gets the results of frequent turns, which rosters defer: within a second, unless that would
+ * exceed 1,000 rows or 1 MB a second in all kinds together. It is a token bucket. If it never allows a save,
+ * {@link SaveLog#SAVE_PERIOD_MILLIS} still holds. Not thread-safe.
+ */
+final class TurnSaveRate {
+    private static final long BYTES_PER_MILLI = 1_000;
+
+    /** A little less than the time between two reviews. */
+    private static final long INTERVAL_MILLIS = CommitLoop.REVIEW_MILLIS - 100;
+
+    /**
+     * Enough credit to catch up after a stall. An instance below the rate defers at most a quarter of a period's turns,
+     * so a third leaves a margin. More credit would make a busy instance save each worker twice in a period.
+     */
+    private static final long MAX_CREDIT = SaveLog.SAVE_PERIOD_MILLIS / 3;
+
+    private final CommitStatus status;
+    private final LongSupplier nanoTime;
+    private long decidedAt;
+
+    /** In milliseconds, each of which pays for one row. */
+    private long credit;
+
+    private boolean hasRefused;
+
+    TurnSaveRate(CommitStatus status, LongSupplier nanoTime) {
+        this.status = status;
+        this.nanoTime = nanoTime;
+        this.decidedAt = nanoTime.getAsLong();
+    }
+
+    /** The rosters whose deferred changes should be saved now. */
+    List<RosterId> chooseDue(Map<RosterId, SaveLog.Summary> summaries) {
+        long elapsed = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - decidedAt);
+        if (elapsed < INTERVAL_MILLIS) {
+            return List.of();
+        }
+        decidedAt = nanoTime.getAsLong();
+        credit = Math.min(MAX_CREDIT, credit + elapsed);
+        long cost = Math.max(
+                summaries.values().stream().mapToLong(SaveLog.Summary::deferred).sum(),
+                summaries.values().stream()
+                                .mapToLong(SaveLog.Summary::deferredBytes)
+                                .sum()
+                        / BYTES_PER_MILLI);
+        status.setThinsOutTurns(hasRefused || cost > credit);
+        hasRefused = cost > credit;
+        if (hasRefused) {
+            return List.of();
+        }
+        credit -= cost;
+        return summaries.entrySet().stream()
+                .filter(roster -> roster.getValue().deferred() > 0)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+}

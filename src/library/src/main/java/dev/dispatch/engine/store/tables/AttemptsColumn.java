@@ -1,0 +1,66 @@
+package dev.dispatch.engine.store.tables;
+
+import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.value.ManualRuns;
+import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The text in the column {@code attempts}. It has up to three optional lines, for manual runs, crashes and the running
+ * attempt, and then the history. They share this column so that an upgrade need not alter the table; see
+ * {@link WorkerColumn} on H2.
+ */
+record AttemptsColumn(
+        ManualRuns runs,
+        int crashes,
+        @Nullable Attempt running,
+        @Nullable History history) {
+    private static final Pattern HEAD =
+            Pattern.compile("(RUN\t(?<addsTurn>true|false)\t(?<retries>\\d{1,9})(?<isDue>\tDUE)?\n)?"
+                    + "(CRASHES\t(?<crashes>\\d{1,9})\n)?"
+                    + "(RUNNING\t(?<host>.*)\t(?<dueAt>-?\\d+)\t(?<since>-?\\d+)\t(?<isReceiving>true|false)\n)?");
+
+    static AttemptsColumn read(@Nullable String text) {
+        String lines = Objects.toString(text, "");
+        Matcher head = HEAD.matcher(lines);
+        var unused = head.lookingAt(); // always true
+        ManualRuns runs = head.group("addsTurn") == null
+                ? ManualRuns.NONE
+                : new ManualRuns(
+                        head.group("isDue") != null,
+                        Boolean.parseBoolean(head.group("addsTurn")),
+                        false,
+                        Integer.parseInt(head.group("retries")));
+        Attempt running = head.group("host") == null
+                ? null
+                : Attempt.stored(
+                        head.group("host"),
+                        Long.parseLong(head.group("dueAt")),
+                        Long.parseLong(head.group("since")),
+                        Boolean.parseBoolean(head.group("isReceiving")));
+        int crashes = Integer.parseInt(Objects.toString(head.group("crashes"), "0"));
+        return new AttemptsColumn(runs, crashes, running, History.read(lines.substring(head.end())));
+    }
+
+    @Nullable
+    String write() {
+        String head = (runs.equals(ManualRuns.NONE)
+                        ? ""
+                        : line("RUN", runs.addsTurn(), runs.earlyRetries() + (runs.isDue() ? "\tDUE" : "")))
+                + (crashes == 0 ? "" : line("CRASHES", crashes))
+                + (running == null
+                        ? ""
+                        : line("RUNNING", running.host(), running.dueAt(), running.since(), running.message() != null));
+        String lines = History.write(history);
+        return head.isEmpty() ? lines : head + Objects.toString(lines, "");
+    }
+
+    private static String line(Object... fields) {
+        return Stream.of(fields).map(String::valueOf).collect(Collectors.joining("\t", "", "\n"));
+    }
+}

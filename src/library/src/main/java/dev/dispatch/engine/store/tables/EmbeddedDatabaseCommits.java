@@ -1,0 +1,68 @@
+package dev.dispatch.engine.store.tables;
+
+import dev.dispatch.engine.store.tables.FencedTable.Committed;
+import dev.dispatch.engine.store.tables.FencedTable.Outcome;
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.StoreException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs each {@link SaveTransaction}, and makes up for what embedded databases lack: fair locks in SQLite, and durable
+ * commits in H2. Not thread-safe.
+ */
+final class EmbeddedDatabaseCommits {
+    private static final Duration MAX_PAUSE = Duration.ofMillis(100);
+
+    private static final Logger log = LoggerFactory.getLogger(EmbeddedDatabaseCommits.class);
+
+    private final Database database;
+    private long pausedUntil = System.nanoTime();
+    private boolean maySync = true;
+
+    EmbeddedDatabaseCommits(Database database) {
+        this.database = database;
+    }
+
+    Outcome run(SaveTransaction commit) {
+        Outcome outcome = database.dialect() == Dialect.SQLITE ? runAfterPause(commit) : commit.run();
+        if (database.dialect() == Dialect.H2 && maySync && outcome instanceof Committed) {
+            sync();
+        }
+        return outcome;
+    }
+
+    /**
+     * Writers of SQLite poll for its lock. Saves leave the file free for a fifth of the time, or heartbeats and the
+     * application would starve.
+     */
+    private Outcome runAfterPause(SaveTransaction commit) {
+        while (pausedUntil - System.nanoTime() > 0) {
+            LockSupport.parkNanos(pausedUntil - System.nanoTime());
+        }
+        long start = System.nanoTime();
+        Outcome outcome = commit.run();
+        long end = System.nanoTime();
+        pausedUntil = end + Math.min((end - start) / 4, MAX_PAUSE.toNanos());
+        return outcome;
+    }
+
+    /** H2 writes a commit only after its {@code WRITE_DELAY}. That setting belongs to the application. */
+    private void sync() {
+        try {
+            var unused = database.query(jdbc -> jdbc.update("CHECKPOINT SYNC"));
+        } catch (StoreException e) {
+            if (!(e.getCause() instanceof SQLException cause && Dialect.DENIED.equals(Dialect.H2.remedy(cause)))) {
+                throw e;
+            }
+            maySync = false;
+            log.warn(
+                    "{} is H2, and this user may not flush its file; a crash can lose acknowledged calls unless the user has admin rights",
+                    database.place);
+        }
+    }
+}

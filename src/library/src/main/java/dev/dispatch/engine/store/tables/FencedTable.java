@@ -1,0 +1,81 @@
+package dev.dispatch.engine.store.tables;
+
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.RejectedWorker;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.sql.WaitListener;
+import dev.dispatch.grid.store.StoreTable;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The table of an application, in which each save is a compare-and-set. */
+public interface FencedTable extends StoreTable {
+
+    /** What came of a {@link #commit}. Unless it is {@link Committed}, nothing was written. */
+    sealed interface Outcome {}
+
+    record Committed() implements Outcome {}
+
+    /** The member list has another epoch. */
+    record StaleEpoch() implements Outcome {}
+
+    /** The store has another mark for at least one of the rosters. */
+    record StaleMark() implements Outcome {}
+
+    /** The database refuses these rows. */
+    record Rejected(Map<RosterId, List<RejectedWorker>> rows) implements Outcome {}
+
+    /** Work that no save depends on. The save loop runs it in small batches, after its saves. */
+    interface Cleanup {
+        /**
+         * Deletes at most so many expired rows, and returns whether work is left. {@code loaded} are the rosters of
+         * this instance.
+         */
+        boolean runBatch(Set<RosterId> loaded, int rows, long now);
+    }
+
+    List<Cleanup> cleanups();
+
+    void reportWaitsTo(WaitListener listener);
+
+    @Override
+    default boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
+        if (next.enlistedAt() != old.enlistedAt()) {
+            return next.enlistedAt() > old.enlistedAt();
+        }
+        Comparator<WorkerSnapshot> byAge = Comparator.<WorkerSnapshot>comparingLong(
+                        worker -> WorkerEntry.of(worker).version())
+                .thenComparingInt(WorkerSnapshot::turns);
+        return old.isAlive() && (!next.isAlive() || byAge.compare(next, old) >= 0);
+    }
+
+    /** The committed mark of each of these rosters; {@link Mark#NONE} if the store has none. */
+    Map<RosterId, Mark> marks(Set<RosterId> rosters);
+
+    /**
+     * Fills empty rosters with their workers and messages. Holds the workers that must wait for their rows of the
+     * outbox. Passes on complete rosters after each page, perhaps none. The receiver may use this table. The pages need
+     * not be consistent, because the first save of a roster checks its mark.
+     */
+    void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver);
+
+    /** Estimates the heap for a roster without loading it. */
+    long heapBytes(RosterId roster);
+
+    /**
+     * Writes all checkpoints in one transaction, or none. After a {@link StoreException}, the transaction may have
+     * committed, or may still commit.
+     *
+     * @param epoch the epoch that the member list must have at the commit; 0 if there is no list
+     * @param now the time of the end for living rows whose worker is missing in a full checkpoint
+     */
+    Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now);
+}

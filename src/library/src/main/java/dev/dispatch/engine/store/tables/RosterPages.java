@@ -1,0 +1,120 @@
+package dev.dispatch.engine.store.tables;
+
+import dev.dispatch.engine.cluster.protocol.HeapRegions;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.Dialect;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.springframework.jdbc.core.RowMapper;
+import org.springframework.jdbc.core.simple.JdbcClient;
+
+/**
+ * Reads the rows of rosters from a table, by keyset pagination. Rows and bytes bound each page, although nobody knows
+ * the size of the next rows. So a query returns the size of each row, but its content only if that is small enough. If
+ * a row is too large, the query runs again for fewer rows.
+ *
+ * @param key the column that orders the rows of a roster
+ * @param beforeKeys sorts before all values of that column
+ */
+record RosterPages(String table, String key, Object beforeKeys) {
+    /** The value before all names is not empty, because some databases take an empty text for null. */
+    static final RosterPages WORKERS = new RosterPages("dispatch_workers", "name", " ");
+
+    static final RosterPages MESSAGES = new RosterPages("dispatch_messages", "arrival", -1L);
+
+    private static final int MAX_BYTES = 4 << 20;
+    private static final int FIRST_ROWS = 500;
+    private static final int MAX_ROWS = 5_000;
+
+    private record Row<T>(RosterId roster, Object key, long bytes, T content) {}
+
+    /** Returns a query for the rows after a key. Its parameters have the names of the key's columns. */
+    private String select(Dialect dialect, String columns, int rows) {
+        return "SELECT %s FROM %s WHERE %s ORDER BY kind, roster, %s%s"
+                .formatted(columns, table, dialect.afterKey("kind", "roster", key), key, dialect.limit(rows));
+    }
+
+    /**
+     * Passes on each row of these rosters once. If a page ends in another roster, the next page skips to the next
+     * wanted one.
+     *
+     * @param columns include the key, and the size of the row as {@code bytes}. They leave out content that is larger
+     *     than {@code :bytes}
+     * @param afterPage gets the rosters that a page has completed, perhaps none. It may use the database
+     */
+    <T> void read(
+            Database database,
+            Set<RosterId> rosters,
+            String columns,
+            RowMapper<T> content,
+            BiConsumer<RosterId, T> receiver,
+            Consumer<Set<RosterId>> afterPage) {
+        NavigableSet<RosterId> rest = new TreeSet<>(rosters);
+        Object after = beforeKeys;
+        int rows = FIRST_ROWS;
+        while (!rest.isEmpty()) {
+            RosterId first = rest.first();
+            long allowed = rows == 1 ? Integer.MAX_VALUE : MAX_BYTES / rows;
+            Map<String, Object> parameters =
+                    Map.of("kind", first.kind(), "roster", first.key(), key, after, "bytes", allowed);
+            List<Row<T>> page = query(database, select(database.dialect(), columns, rows), parameters, content);
+            Row<T> last = page.size() == rows ? page.get(rows - 1) : null;
+            long largest = page.stream().mapToLong(Row::bytes).max().orElse(0);
+            rows = (int) Math.max(1, Math.min(Math.min(MAX_ROWS, 2 * rows), MAX_BYTES / (largest + largest / 2 + 1)));
+            if (largest > allowed) {
+                continue;
+            }
+            for (Row<T> row : page) {
+                if (rest.contains(row.roster())) {
+                    receiver.accept(row.roster(), row.content());
+                }
+            }
+            after = last != null && rest.contains(last.roster()) ? last.key() : beforeKeys;
+            Set<RosterId> complete = last != null
+                    ? rest.headSet(last.roster())
+                    : database.dialect().pagesWithinFirstColumn()
+                            ? rest.headSet(new RosterId(first.kind(), Integer.MAX_VALUE))
+                            : rest;
+            afterPage.accept(complete);
+            complete.clear();
+        }
+    }
+
+    /**
+     * Adds up the heap for the rows of a roster, with the padding of their arrays. One statement for a large roster
+     * might time out in each try.
+     */
+    long sum(Database database, RosterId roster, String bytes, String arrayLength) {
+        LongAdder sum = new LongAdder();
+        String columns = "kind, roster, %s, %s AS bytes, %s AS array_bytes".formatted(key, bytes, arrayLength);
+        this.<Long>read(
+                database,
+                Set.of(roster),
+                columns,
+                (row, index) -> row.getLong("bytes") + HeapRegions.padding(row.getInt("array_bytes")),
+                (id, size) -> sum.add(size),
+                complete -> {});
+        return sum.sum();
+    }
+
+    private <T> List<Row<T>> query(
+            Database database, String select, Map<String, Object> parameters, RowMapper<T> content) {
+        return database.queryByIndex(jdbc -> JdbcClient.create(
+                        database.dialect().committedOnly(jdbc))
+                .sql(select)
+                .params(parameters)
+                .query((row, index) -> new Row<T>(
+                        new RosterId(row.getString("kind"), row.getInt("roster")),
+                        row.getObject(key),
+                        row.getLong("bytes"),
+                        content.mapRow(row, index)))
+                .list());
+    }
+}

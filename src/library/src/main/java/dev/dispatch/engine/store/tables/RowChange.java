@@ -1,0 +1,136 @@
+package dev.dispatch.engine.store.tables;
+
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.RemovedMessage;
+import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.value.FollowUp;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.store.outbox.table.OutboxColumns;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.StatementPipeline;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A row that a {@link SaveTransaction} writes or deletes.
+ *
+ * @param worker is rejected if the database rejects the row
+ * @param bytes the size of the large columns
+ * @param values builds the parameters of the statement, so that only those of one chunk are in memory
+ */
+record RowChange(WorkerId worker, Statement statement, long bytes, Supplier<@Nullable Object[]> values) {
+
+    private static final String LIVING = " WHERE kind = ? AND roster = ? AND ended_at IS NULL";
+
+    /** A chunk runs its statements in this order. */
+    enum Statement {
+        END_WORKER,
+        SAVE_WORKER,
+        DELETE_MESSAGE,
+        SAVE_MESSAGE,
+        SAVE_MESSAGE_WITHOUT_BODY,
+        SAVE_KEY,
+        ADD_FOLLOW_UP;
+
+        void run(Dialect dialect, StatementPipeline pipeline, List<@Nullable Object[]> rows) {
+            switch (this) {
+                case END_WORKER ->
+                    pipeline.jdbc()
+                            .batchUpdate(
+                                    "UPDATE dispatch_workers SET ended_at = ?" + LIVING + " AND name = ?",
+                                    rows.stream()
+                                            .map(row -> Arrays.asList(row).toArray())
+                                            .toList());
+                case SAVE_WORKER -> dialect.upsert(pipeline, WorkerColumn.UPSERT, rows);
+                case DELETE_MESSAGE -> dialect.deleteByKey(pipeline, MessageTable.UPSERT, rows);
+                case SAVE_MESSAGE -> dialect.upsert(pipeline, MessageTable.UPSERT, rows);
+                case SAVE_MESSAGE_WITHOUT_BODY -> dialect.upsert(pipeline, MessageTable.UPSERT_WITHOUT_BODY, rows);
+                case SAVE_KEY -> dialect.upsert(pipeline, KeyTable.UPSERT, rows);
+                case ADD_FOLLOW_UP -> dialect.insert(pipeline, OutboxColumns.INSERT, rows);
+            }
+        }
+    }
+
+    /**
+     * For a full checkpoint, this reads what the store has. That needs no lock: if another save follows the read, the
+     * mark is stale.
+     */
+    static List<RowChange> of(Database database, RosterId roster, RosterCheckpoint checkpoint, long now) {
+        List<RowChange> changes = new ArrayList<>(ofWorkers(database, roster, checkpoint, now));
+        for (RemovedMessage message : removals(database, roster, checkpoint)) {
+            changes.add(new RowChange(new WorkerId(roster, message.name()), Statement.DELETE_MESSAGE, 0, () ->
+                    new @Nullable Object[] {message.id().toString()}));
+        }
+        for (Envelope envelope : checkpoint.mail().messages()) {
+            changes.add(new RowChange(
+                    new WorkerId(roster, envelope.name()),
+                    envelope.message().hasBody() ? Statement.SAVE_MESSAGE : Statement.SAVE_MESSAGE_WITHOUT_BODY,
+                    envelope.message().heapBytes() + envelope.failure().length(),
+                    () -> MessageTable.write(roster, envelope)));
+        }
+        for (UsedKey key : checkpoint.mail().keys()) {
+            changes.add(new RowChange(
+                    new WorkerId(roster, key.name()), Statement.SAVE_KEY, 0, () -> KeyTable.write(roster.kind(), key)));
+        }
+        for (FollowUp followUp : checkpoint.mail().followUps()) {
+            changes.add(new RowChange(
+                    new WorkerId(roster, followUp.name()),
+                    Statement.ADD_FOLLOW_UP,
+                    followUp.row().heapBytes(),
+                    () -> OutboxColumns.write(followUp.row())));
+        }
+        return changes;
+    }
+
+    private static Collection<RowChange> ofWorkers(
+            Database database, RosterId roster, RosterCheckpoint checkpoint, long now) {
+        Map<String, RowChange> byName = new TreeMap<>();
+        if (checkpoint.isFull()) {
+            List<String> living = database.query(jdbc -> jdbc.query(
+                    "SELECT name FROM dispatch_workers" + LIVING,
+                    (row, index) -> row.getString(1),
+                    roster.kind(),
+                    roster.key()));
+            for (String name : living) {
+                byName.put(name, new RowChange(new WorkerId(roster, name), Statement.END_WORKER, 0, () ->
+                        new @Nullable Object[] {now, roster.kind(), roster.key(), name}));
+            }
+            checkpoint.skipped().forEach(byName::remove);
+        }
+        for (WorkerSnapshot worker : checkpoint.workers()) {
+            byName.put(
+                    worker.name(),
+                    new RowChange(
+                            new WorkerId(roster, worker.name()),
+                            Statement.SAVE_WORKER,
+                            WorkerEntry.of(worker).state().length,
+                            () -> WorkerColumn.write(roster, worker)));
+        }
+        return byName.values();
+    }
+
+    private static List<RemovedMessage> removals(Database database, RosterId roster, RosterCheckpoint checkpoint) {
+        if (!checkpoint.isFull()) {
+            return checkpoint.mail().removed();
+        }
+        Set<String> skipped = Set.copyOf(checkpoint.skipped());
+        Set<UUID> kept = checkpoint.mail().messages().stream().map(Envelope::id).collect(Collectors.toSet());
+        return MessageTable.removalsOfAll(database, roster).stream()
+                .filter(message -> !skipped.contains(message.name()) && !kept.contains(message.id()))
+                .toList();
+    }
+}

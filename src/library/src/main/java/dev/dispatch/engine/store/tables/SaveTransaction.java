@@ -1,0 +1,186 @@
+package dev.dispatch.engine.store.tables;
+
+import dev.dispatch.engine.model.value.RejectedWorker;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.store.outbox.table.OutboxTable;
+import dev.dispatch.engine.store.tables.FencedTable.Committed;
+import dev.dispatch.engine.store.tables.FencedTable.Outcome;
+import dev.dispatch.engine.store.tables.FencedTable.Rejected;
+import dev.dispatch.engine.store.tables.FencedTable.StaleEpoch;
+import dev.dispatch.engine.store.tables.FencedTable.StaleMark;
+import dev.dispatch.grid.roster.OutboxReceipt;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.RejectedRowSearch;
+import dev.dispatch.grid.sql.StatementPipeline;
+import dev.dispatch.grid.sql.StoreException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The transaction of one {@link FencedTable#commit}. It moves the marks, writes the rows, and checks the epoch. The
+ * epoch comes last, so a long save does not delay a change of the member list.
+ *
+ * <p>The database ends a save that is idle for 3 s. Otherwise the locks of a frozen owner would block the takeover.
+ */
+final class SaveTransaction {
+    // The limits of a statement. The next one must be ready well within Dialect.SAVE_IDLE_TIMEOUT
+    private static final int CHUNK_ROWS = 1_000;
+    private static final int CHUNK_BYTES = 2 << 20;
+
+    private static final String FROM_CLUSTER = " FROM dispatch_cluster WHERE name = ?";
+    static final String SELECT_EPOCH = "SELECT epoch" + FROM_CLUSTER;
+
+    private final Database database;
+    private final String cluster;
+    private final long epoch;
+    private final long now;
+    private final List<MarkTable.Move> moves = new ArrayList<>();
+    private final List<RowChange> changes = new ArrayList<>();
+
+    /** Each with its kind. */
+    private final Map<OutboxReceipt, String> receipts = new HashMap<>();
+
+    SaveTransaction(Database database, String cluster, long epoch, long now) {
+        this.database = database;
+        this.cluster = cluster;
+        this.epoch = epoch;
+        this.now = now;
+    }
+
+    /** Adds the compare-and-set of a checkpoint. Rosters must come in their order. */
+    void addMark(RosterId roster, RosterCheckpoint checkpoint) {
+        moves.add(new MarkTable.Move(roster.kind(), roster.key(), checkpoint.from(), checkpoint.to()));
+    }
+
+    /** Adds the workers, mail and receipts of a checkpoint. Rosters must come in their order. */
+    void addRows(RosterId roster, RosterCheckpoint checkpoint) {
+        changes.addAll(RowChange.of(database, roster, checkpoint, now));
+        checkpoint.receipts().forEach(receipt -> receipts.put(receipt, roster.kind()));
+    }
+
+    Outcome run() {
+        try {
+            return save(changes, StatementPipeline::commit);
+        } catch (StoreException e) {
+            if (e.getCause() instanceof SQLException cause) {
+                if (database.dialect().rejectsRow(cause)) {
+                    return findRejected(e, cause);
+                }
+                database.dialect().endStalledSaves(database, "dispatch_marks", cause);
+            }
+            throw e;
+        }
+    }
+
+    /** {@code end} gets the pipeline of a save that is not known to be stale. */
+    private Outcome save(List<RowChange> rows, Consumer<StatementPipeline> end) {
+        try {
+            return database.save(pipeline -> {
+                Outcome outcome = queue(pipeline, rows);
+                if (outcome instanceof Committed) {
+                    end.accept(pipeline);
+                }
+                return outcome;
+            });
+        } catch (StoreException e) {
+            return Fence.outcomeOf(e).orElseThrow(() -> e);
+        }
+    }
+
+    /** Other databases than PostgreSQL run each statement at once, so their results tell whether the save is stale. */
+    private Outcome queue(StatementPipeline pipeline, List<RowChange> rows) {
+        Dialect dialect = database.dialect();
+        boolean hasFence = dialect == Dialect.POSTGRESQL;
+        AtomicLong moved = new AtomicLong();
+        MarkTable.move(dialect, pipeline, moves, moved::addAndGet);
+        write(pipeline, rows);
+        if (!receipts.isEmpty()) {
+            OutboxTable.delete(dialect, pipeline, receipts);
+        }
+        AtomicLong storedEpoch = new AtomicLong();
+        if (epoch != 0) {
+            String select = hasFence
+                    ? Fence.select("max(epoch)", String.valueOf(epoch), Fence.STALE_EPOCH) + FROM_CLUSTER
+                    : SELECT_EPOCH;
+            dialect.selectForShare(pipeline, "dispatch_cluster", select, cluster, storedEpoch::set);
+        }
+        if (hasFence) {
+            return new Committed();
+        }
+        if (storedEpoch.get() != epoch) {
+            return new StaleEpoch();
+        }
+        return moved.get() == moves.size() ? new Committed() : new StaleMark();
+    }
+
+    /** The last chunk may stay in the pipeline. */
+    private void write(StatementPipeline pipeline, List<RowChange> rows) {
+        int from = 0;
+        long bytes = 0;
+        for (int to = 0; to < rows.size(); to++) {
+            if (to - from == CHUNK_ROWS || bytes >= CHUNK_BYTES) {
+                writeChunk(pipeline, rows.subList(from, to));
+                pipeline.flush();
+                from = to;
+                bytes = 0;
+            }
+            bytes += rows.get(to).bytes();
+        }
+        writeChunk(pipeline, rows.subList(from, rows.size()));
+    }
+
+    private void writeChunk(StatementPipeline pipeline, List<RowChange> rows) {
+        Map<RowChange.Statement, List<@Nullable Object[]>> values = new EnumMap<>(RowChange.Statement.class);
+        for (RowChange row : rows) {
+            values.computeIfAbsent(row.statement(), statement -> new ArrayList<>())
+                    .add(row.values().get());
+        }
+        values.forEach((statement, some) -> statement.run(database.dialect(), pipeline, some));
+    }
+
+    /** Commits nothing. Throws the failure again if it is not that of certain rows. */
+    private Outcome findRejected(StoreException failure, SQLException cause) {
+        Outcome withoutRows = save(List.of(), StatementPipeline::flush);
+        if (!(withoutRows instanceof Committed)) {
+            return withoutRows;
+        }
+        Map<WorkerId, String> reasons = database.save(pipeline -> search(pipeline, cause));
+        if (reasons.isEmpty()) {
+            throw failure;
+        }
+        Map<RosterId, List<RejectedWorker>> rows = new HashMap<>();
+        reasons.forEach((row, reason) -> rows.computeIfAbsent(row.roster(), roster -> new ArrayList<>())
+                .add(new RejectedWorker(row.name(), reason)));
+        return new Rejected(rows);
+    }
+
+    /** The rows of one worker are accepted or rejected together. */
+    private Map<WorkerId, String> search(StatementPipeline pipeline, SQLException cause) {
+        // A statement fails even without rows if its table is missing, which is the fault of no worker
+        changes.stream()
+                .map(RowChange::statement)
+                .distinct()
+                .forEach(statement -> statement.run(database.dialect(), pipeline, List.of()));
+        Map<WorkerId, List<RowChange>> byWorker = changes.stream()
+                .collect(Collectors.groupingBy(RowChange::worker, LinkedHashMap::new, Collectors.toList()));
+        Consumer<List<WorkerId>> writer = workers -> write(
+                pipeline,
+                workers.stream()
+                        .flatMap(worker -> byWorker.getOrDefault(worker, List.of()).stream())
+                        .toList());
+        return new RejectedRowSearch<>(database.dialect(), pipeline, cause, writer)
+                .findRejected(List.copyOf(byWorker.keySet()));
+    }
+}

@@ -1,0 +1,216 @@
+package dev.dispatch.engine.store.tables;
+
+import dev.dispatch.engine.model.value.TurnHolds;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.Tombstone;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.sql.Upsert;
+import java.nio.charset.StandardCharsets;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The columns of {@code dispatch_workers}. Each constant is named after its column, and says which value is written.
+ * {@link #read} builds a worker from the columns again. Statements that read or write whole rows take their columns
+ * from here.
+ *
+ * <p>To add a column:
+ *
+ * <ol>
+ *   <li>Add a constant here, and use it in {@link #read}. The value itself belongs in {@link WorkerEntry}.
+ *   <li>Add a script to each folder of {@code dispatch/db/workers}, with the same name and the next number of that
+ *       folder. A script can run twice, so write {@code ADD COLUMN IF NOT EXISTS} for PostgreSQL. For SQLite, MySQL and
+ *       MariaDB, add one column a statement, and Dispatch ignores a duplicate. For H2, see below. The column must be
+ *       nullable or have a default, because the previous version does not write it. Released scripts never change.
+ *   <li>Append the script with its column to {@code LATER_SCRIPTS} in {@link WorkerSchema}.
+ *   <li>Copy the field in the simulator's {@code SimulatedRows.stored}, and add the script to
+ *       {@code ApplicationDatabaseTests} and {@code ApplicationPoolTests}.
+ *   <li>Name the script in the changelog and in {@code docs/upgrading.md}.
+ * </ol>
+ *
+ * <p>Take care with H2: it adds a column by copying the table, and with {@code IGNORECASE=TRUE} the copy loses the case
+ * sensitivity of names. No script for H2 has added a column yet. The first one must keep the type
+ * {@code VARCHAR_CASESENSITIVE} of the key, also if it is interrupted or if two instances run it at once.
+ * {@code WorkerTableTests} fails after a plain {@code ADD COLUMN}.
+ *
+ * <p>A value is a string, a whole number or null. Times are epoch milliseconds. The columns {@code term} and
+ * {@code stamp} are unused.
+ *
+ * <p>Where {@code jsonb} refuses a character or a number, {@code state} has a substitute, and {@code exact_state} has
+ * the original.
+ */
+enum WorkerColumn {
+    // The primary key
+    KIND(row -> row.roster.kind()),
+    ROSTER(row -> row.roster.key()),
+    NAME(row -> row.worker.name()),
+
+    // The state
+    STATE(row -> row.queryableState),
+    EXACT_STATE(row -> row.queryableState.equals(row.exactState) ? null : row.exactState),
+    VERSION(row -> row.entry.version()),
+    EDIT(row -> row.entry.edit()),
+
+    // Turns
+    TURN(row -> row.worker.turns()),
+    NEXT_TURN_AT(row -> nullIf(row.worker.nextTurnAt(), Roster.NEVER)),
+    LAST_TURN_AT(row -> nullIf(row.entry.lastDueAt(), WorkerEntry.NO_TURN)),
+    TOOK_MILLIS(row -> row.entry.tookMillis()),
+    SCHEDULE(row -> row.entry.schedule()),
+    PLANNED_AT(row -> nullIf(row.entry.plannedAt(), Roster.NEVER)),
+    PAUSED(row -> flag(row.entry.paused())),
+    ATTEMPTS(row -> new AttemptsColumn(
+                    row.entry.runs(),
+                    row.entry.crashes(),
+                    row.worker.isAlive() ? row.entry.attempt() : null,
+                    row.entry.history())
+            .write()),
+
+    // The last failure
+    FAILURES(row -> row.entry.failedAttempts()),
+    FAILED_TURN_AT(row -> row.failure == null ? null : row.failure.dueAt()),
+    FAILING_SINCE(row -> row.failure == null ? null : row.failure.since()),
+    FAILED_AT(row -> row.failure == null ? null : row.failure.at()),
+    FAILURE(row -> row.failure == null ? null : row.failure.message().replace('\0', QueryableJson.REPLACEMENT)),
+    CAUSE(row -> row.failure == null ? 0 : row.failure.cause()),
+
+    // The beginning and the end
+    ENLISTED_AT(row -> row.worker.enlistedAt()),
+    ENDED_AT(row -> row.worker.isAlive() ? null : row.worker.endedAt()),
+    FINISHED(row -> row.worker.cause() == null ? null : flag(row.worker.cause() == Tombstone.Cause.FALLEN));
+
+    static final String TABLE = "dispatch_workers";
+
+    /** The columns that can be large. A load skips them if the worker ended long ago. */
+    static final Set<WorkerColumn> LARGE = Set.of(STATE, EXACT_STATE, FAILURE, ATTEMPTS);
+
+    static final List<WorkerColumn> ALL = List.of(values());
+    static final Upsert UPSERT =
+            new Upsert(TABLE, ALL.stream().map(WorkerColumn::sqlName).collect(Collectors.joining(", ")), 3);
+
+    /** What the values of one row are taken from. */
+    private record Source(
+            RosterId roster,
+            WorkerSnapshot worker,
+            WorkerEntry entry,
+            WorkerEntry.@Nullable Failure failure,
+            String exactState,
+            String queryableState) {}
+
+    private final String sqlName = name().toLowerCase(Locale.ROOT);
+
+    @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
+    private final Function<Source, @Nullable Object> value;
+
+    WorkerColumn(Function<Source, @Nullable Object> value) {
+        this.value = value;
+    }
+
+    /** Returns the values of all columns, in their order. */
+    static @Nullable Object[] write(RosterId roster, WorkerSnapshot worker) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        String state = new String(entry.state(), StandardCharsets.UTF_8);
+        Source source = new Source(roster, worker, entry, entry.failure(), state, QueryableJson.of(state));
+        @Nullable Object[] values = new Object[ALL.size()];
+        for (int index = 0; index < values.length; index++) {
+            values[index] = ALL.get(index).value.apply(source);
+        }
+        return values;
+    }
+
+    /** Builds the worker of a row that has all columns. */
+    static WorkerSnapshot read(ResultSet row) throws SQLException {
+        AttemptsColumn attempts = AttemptsColumn.read(ATTEMPTS.getString(row));
+        WorkerEntry entry = new WorkerEntry(
+                readState(row),
+                VERSION.getLong(row),
+                LAST_TURN_AT.getLongOr(row, WorkerEntry.NO_TURN),
+                TOOK_MILLIS.getInt(row),
+                TurnHolds.NONE,
+                attempts.runs(),
+                PAUSED.getFlag(row),
+                attempts.crashes(),
+                readFailure(row),
+                attempts.running(),
+                SCHEDULE.getLong(row),
+                PLANNED_AT.getLongOr(row, Roster.NEVER),
+                EDIT.getInt(row),
+                attempts.history());
+        long endedAt = ENDED_AT.getLong(row);
+        return new WorkerSnapshot(
+                NAME.getString(row),
+                entry,
+                ENLISTED_AT.getLong(row),
+                TURN.getInt(row),
+                NEXT_TURN_AT.getLongOr(row, Roster.NEVER),
+                endedAt,
+                endedAt == 0 ? null : readCauseOfEnd(row));
+    }
+
+    /** Returns the exact state. If somebody has edited the column {@code state} by hand, that edit wins. */
+    static byte[] readState(ResultSet row) throws SQLException {
+        String state = STATE.getString(row);
+        String exact = EXACT_STATE.getString(row);
+        return (exact != null && QueryableJson.of(exact).equals(state) ? exact : state)
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static WorkerEntry.@Nullable Failure readFailure(ResultSet row) throws SQLException {
+        String message = FAILURE.getString(row);
+        return message == null
+                ? null
+                : new WorkerEntry.Failure(
+                        FAILURES.getInt(row),
+                        FAILED_TURN_AT.getLong(row),
+                        FAILING_SINCE.getLong(row),
+                        FAILED_AT.getLong(row),
+                        message,
+                        CAUSE.getLong(row));
+    }
+
+    private static Tombstone.@Nullable Cause readCauseOfEnd(ResultSet row) throws SQLException {
+        boolean isFinished = FINISHED.getFlag(row);
+        return row.wasNull() ? null : isFinished ? Tombstone.Cause.FALLEN : Tombstone.Cause.TERMINATED;
+    }
+
+    String sqlName() {
+        return sqlName;
+    }
+
+    private String getString(ResultSet row) throws SQLException {
+        return row.getString(sqlName);
+    }
+
+    private int getInt(ResultSet row) throws SQLException {
+        return row.getInt(sqlName);
+    }
+
+    private boolean getFlag(ResultSet row) throws SQLException {
+        return getInt(row) != 0;
+    }
+
+    private long getLong(ResultSet row) throws SQLException {
+        return row.getLong(sqlName);
+    }
+
+    private long getLongOr(ResultSet row, long ifNull) throws SQLException {
+        long number = getLong(row);
+        return row.wasNull() ? ifNull : number;
+    }
+
+    private static int flag(boolean isSet) {
+        return isSet ? 1 : 0;
+    }
+
+    private static @Nullable Long nullIf(long time, long none) {
+        return time == none ? null : time;
+    }
+}

@@ -1,0 +1,114 @@
+package dev.dispatch.engine.store.tables;
+
+import static dev.dispatch.engine.store.tables.WorkerColumn.UPSERT;
+
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.Dialect;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
+
+/** The read-only queries of {@code dispatch_workers}. Each can throw a {@link StoreException}. */
+public final class WorkerQueries {
+    private static final int SAMPLE_SIZE = 20;
+    private static final int MAX_COUNTED = 10_000;
+
+    private record End(long at, String name) {}
+
+    private final Database database;
+
+    public WorkerQueries(Database database) {
+        this.database = database;
+    }
+
+    /** Orders the ended workers of one kind by their index. */
+    static String latestEndFirst(Dialect dialect) {
+        return dialect.orderByIndexDescending("kind", "ended_at DESC, name DESC");
+    }
+
+    /** The latest worker of a name, alive or not. */
+    Optional<WorkerSnapshot> find(RosterId roster, String name) {
+        String select = UPSERT.select() + "WHERE kind = ? AND roster = ? AND name = ?";
+        return database
+                .query(jdbc ->
+                        jdbc.query(select, (row, index) -> WorkerColumn.read(row), roster.kind(), roster.key(), name))
+                .stream()
+                .findFirst();
+    }
+
+    /** The kinds that have living workers. */
+    List<String> kinds() {
+        return database.query(jdbc ->
+                jdbc.queryForList("SELECT DISTINCT kind FROM dispatch_workers WHERE ended_at IS NULL", String.class));
+    }
+
+    /** The states of some living workers of a kind. */
+    public List<byte[]> sample(String kind) {
+        return database.query(jdbc -> jdbc.query(
+                "SELECT state, exact_state FROM dispatch_workers WHERE kind = ? AND ended_at IS NULL ORDER BY roster, name"
+                        + database.dialect().limit(SAMPLE_SIZE),
+                (row, index) -> WorkerColumn.readState(row),
+                kind));
+    }
+
+    /** See {@link StoreReader#listEnded}. */
+    Roster.Slice listEnded(String kind, String search, long since, int page, int size) {
+        List<Object> values = new ArrayList<>(List.of(kind, since));
+        String names = "SELECT ended_at, name FROM dispatch_workers WHERE kind = ? AND ended_at >= ?"
+                + (search.isEmpty() ? "" : " AND " + contains("name", search, values))
+                + latestEndFirst(database.dialect())
+                + database.dialect().limit(MAX_COUNTED);
+        return database.query(jdbc -> {
+            // The count and the page share one search, which may read the whole index
+            List<End> ends =
+                    jdbc.query(names, (row, index) -> new End(row.getLong(1), row.getString(2)), values.toArray());
+            List<End> shown = ends.stream().skip((long) page * size).limit(size).toList();
+            return new Roster.Slice(ends.size(), 0, shown.isEmpty() ? List.of() : read(jdbc, kind, shown));
+        });
+    }
+
+    /** Returns a condition, and adds its parameters. Here, {@code LOWER} of PostgreSQL and SQLite knows only ASCII. */
+    static String contains(String column, String search, List<Object> values) {
+        String text = column;
+        // In a Turkish locale, LOWER of H2 does not turn "I" into "i"
+        int[] letters = search.codePoints()
+                .flatMap(letter -> IntStream.of(letter, Character.toUpperCase(letter)))
+                .filter(letter -> letter == 'I' || (letter > 0x7f && letter != fold(letter)))
+                .distinct()
+                .toArray();
+        for (int letter : letters) {
+            text = "REPLACE(" + text + ", ?, ?)";
+            values.add(Character.toString(letter));
+            values.add(Character.toString(fold(letter)));
+        }
+        String part = search.codePoints()
+                .map(WorkerQueries::fold)
+                .mapToObj(Character::toString)
+                .collect(Collectors.joining());
+        values.add("%" + part.replaceAll("[%_!]", "!$0") + "%");
+        return "LOWER(" + text + ") LIKE ? ESCAPE '!'";
+    }
+
+    private static int fold(int letter) {
+        return Character.toLowerCase(Character.toUpperCase(letter));
+    }
+
+    private List<WorkerSnapshot> read(JdbcTemplate jdbc, String kind, List<End> latestFirst) {
+        return JdbcClient.create(jdbc)
+                .sql(UPSERT.select() + "WHERE kind = :kind AND ended_at BETWEEN :first AND :last AND name IN (:names)"
+                        + latestEndFirst(database.dialect()))
+                .param("kind", kind)
+                .param("first", latestFirst.get(latestFirst.size() - 1).at())
+                .param("last", latestFirst.get(0).at())
+                .param("names", latestFirst.stream().map(End::name).toList())
+                .query((row, index) -> WorkerColumn.read(row))
+                .list();
+    }
+}

@@ -1,0 +1,195 @@
+package dev.dispatch.engine.store.tables;
+
+import static dev.dispatch.engine.store.tables.WorkerColumn.TABLE;
+
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.SchemaMigrations;
+import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.sql.TableNames;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Finds the version of an application's tables, and upgrades them. Both can throw a {@link StoreException}. */
+public final class WorkerSchema {
+    private static final String HISTORY = "dispatch_history";
+
+    /**
+     * With room in its page, PostgreSQL updates a row there, and leaves the index alone. That saves a third of its work
+     * for a turn. This is no script, because a store works without it, and an existing table keeps the setting of its
+     * owner.
+     */
+    private static final String LEAVE_ROOM = "ALTER TABLE dispatch_workers SET (fillfactor = 70)";
+
+    /**
+     * A script in {@code dispatch/db/workers/<database>}. It counts as applied if the database has all that it adds.
+     *
+     * @param name the part of the file name after the version
+     * @param tables the tables that it creates
+     * @param columns the columns that it adds to {@code dispatch_workers}
+     */
+    private record Script(String name, List<String> tables, List<WorkerColumn> columns) {}
+
+    private static final List<String> FIRST_TABLES =
+            List.of(TABLE, "dispatch_cluster", "dispatch_instances", "dispatch_outbox");
+
+    /** For MySQL, MariaDB and H2. */
+    private static final List<Script> ONE_FIRST_SCRIPT = List.of(new Script("workers", FIRST_TABLES, List.of()));
+
+    /**
+     * PostgreSQL and SQLite were supported one release earlier. So the versions of their later scripts are higher by
+     * one.
+     */
+    private static final List<Script> TWO_FIRST_SCRIPTS = List.of(
+            new Script("workers", List.of(TABLE), List.of()),
+            new Script(
+                    "schedules_and_exact_states",
+                    FIRST_TABLES,
+                    List.of(
+                            WorkerColumn.SCHEDULE,
+                            WorkerColumn.PLANNED_AT,
+                            WorkerColumn.EDIT,
+                            WorkerColumn.EXACT_STATE,
+                            WorkerColumn.FINISHED,
+                            WorkerColumn.CAUSE,
+                            WorkerColumn.ATTEMPTS)));
+
+    /** The scripts that follow in all databases. Add a new script at the end. */
+    private static final List<Script> LATER_SCRIPTS = List.of(new Script(
+            "fenced_saves",
+            List.of("dispatch_marks", "dispatch_views", "dispatch_messages", "dispatch_keys"),
+            List.of()));
+
+    /** All tables but the history. */
+    public static final List<String> TABLES = Stream.concat(
+                    FIRST_TABLES.stream(), LATER_SCRIPTS.stream().flatMap(script -> script.tables().stream()))
+            .toList();
+
+    private final Database database;
+    private final boolean runsScripts;
+
+    /** If {@code runsScripts} is false, missing or outdated tables are refused. */
+    public WorkerSchema(Database database, boolean runsScripts) {
+        this.database = database;
+        this.runsScripts = runsScripts;
+    }
+
+    public static TableNames names(String cluster) {
+        List<String> all = Stream.concat(TABLES.stream(), Stream.of(HISTORY)).toList();
+        return new TableNames(all, List.of(TABLE), "dispatch_cluster", cluster);
+    }
+
+    Database database() {
+        return database;
+    }
+
+    /**
+     * Upgrades the store if it lacks a table. Otherwise it does not touch {@code dispatch_workers}, so a lock there
+     * delays no heartbeat.
+     */
+    void createMissingTables() {
+        if (!database.query(this::tables).containsAll(TABLES)) {
+            upgradeFrom(version());
+        }
+    }
+
+    /** How many scripts have run. */
+    int version() {
+        return database.query(this::version);
+    }
+
+    /**
+     * Judges by the tables and columns, and not by the history. A team that runs the scripts itself writes no history,
+     * and somebody may have dropped a table that the history still lists.
+     */
+    private int version(JdbcTemplate jdbc) {
+        List<String> tables = tables(jdbc);
+        return (int) scripts().stream()
+                .takeWhile(script -> tables.containsAll(script.tables()) && hasColumns(jdbc, script.columns()))
+                .count();
+    }
+
+    private List<String> tables(JdbcTemplate jdbc) {
+        List<String> tables = database.tables(jdbc);
+        if (tables.contains(HISTORY)) {
+            schema().version(database, jdbc); // refuses a newer one
+        }
+        return tables;
+    }
+
+    private static boolean hasColumns(JdbcTemplate jdbc, List<WorkerColumn> columns) {
+        return columns.isEmpty()
+                || Boolean.TRUE.equals(jdbc.query("SELECT * FROM dispatch_workers WHERE 1 = 0", (ResultSet empty) -> {
+                    Set<String> present = new HashSet<>();
+                    for (int index = 1; index <= empty.getMetaData().getColumnCount(); index++) {
+                        present.add(empty.getMetaData().getColumnName(index).toLowerCase(Locale.ROOT));
+                    }
+                    return columns.stream().map(WorkerColumn::sqlName).allMatch(present::contains);
+                }));
+    }
+
+    /**
+     * Refuses tables that this user may not read. A team that runs a script can forget the rights to its new tables.
+     */
+    void requireAccess() {
+        String select = "SELECT 1 FROM " + String.join(", ", TABLES) + " WHERE 1 = 0";
+        var unused = database.query(jdbc -> jdbc.queryForList(select));
+    }
+
+    /** Runs the scripts after a version, if there are any. */
+    void upgradeFrom(int version) {
+        if (version == scripts().size()) {
+            return;
+        }
+        if (!runsScripts) {
+            throw new StoreException(refusal(version, "dispatch.store.initialize-schema is false"), true);
+        }
+        try {
+            schema().upgrade(database, this::version, !isInUse());
+            if (version == 0 && database.dialect() == Dialect.POSTGRESQL) {
+                database.write(jdbc -> jdbc.update(LEAVE_ROOM));
+            }
+        } catch (StoreException e) {
+            if (e.getCause() instanceof SQLException cause
+                    && Dialect.DENIED.equals(database.dialect().remedy(cause))) {
+                String reason = "this user may not create them (%s)".formatted(Dialect.message(cause));
+                throw new StoreException(refusal(version, reason), true, cause);
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Whether instances of an earlier version may be running, as in a rolling deploy. If so, new scripts run but are
+     * not recorded, because those instances stop saving when the history has a newer script. The member list keeps the
+     * versions apart.
+     */
+    private boolean isInUse() {
+        return database.query(jdbc -> database.tables(jdbc).contains("dispatch_instances")
+                && !jdbc.queryForList("SELECT process FROM dispatch_instances").isEmpty());
+    }
+
+    private String refusal(int version, String reason) {
+        String scripts = String.join(" and ", schema().after(version, database.dialect()));
+        return "%s has %s tables of Dispatch, and %s; run %s, which the jar of Dispatch contains"
+                .formatted(database.place, version == 0 ? "missing" : "outdated", reason, scripts);
+    }
+
+    private List<Script> scripts() {
+        boolean wasInFirstRelease = database.dialect() == Dialect.POSTGRESQL || database.dialect() == Dialect.SQLITE;
+        return Stream.concat(
+                        (wasInFirstRelease ? TWO_FIRST_SCRIPTS : ONE_FIRST_SCRIPT).stream(), LATER_SCRIPTS.stream())
+                .toList();
+    }
+
+    private SchemaMigrations schema() {
+        return new SchemaMigrations(
+                "workers", HISTORY, scripts().stream().map(Script::name).toList());
+    }
+}

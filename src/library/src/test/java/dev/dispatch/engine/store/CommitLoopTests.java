@@ -1,0 +1,468 @@
+package dev.dispatch.engine.store;
+
+import static dev.dispatch.engine.cluster.FakeCluster.ROSTER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.clearInvocations;
+import static org.mockito.Mockito.inOrder;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import dev.dispatch.engine.cluster.FakeCluster;
+import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.store.outbox.ApplyOutbox;
+import dev.dispatch.engine.store.outbox.OutboxRelay;
+import dev.dispatch.engine.store.tables.SimulatedRows;
+import dev.dispatch.engine.store.tables.SimulatedTable;
+import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.metrics.Meters;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.store.StoreLoop;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.ArgumentCaptor;
+import org.mockito.InOrder;
+import org.springframework.util.ReflectionUtils;
+
+/** Single steps of the loop, with one roster and a model of the database. */
+class CommitLoopTests {
+
+    private final FakeCluster cluster = new FakeCluster();
+    private final SimulatedRows rows = new SimulatedRows();
+    private final CommitStatus status =
+            new CommitStatus(Meters.NONE, DispatchProperties.Acknowledge.PREFER_STORED, cluster::nanos);
+    private final OutboxRelay relay = mock();
+    private final InstantSource clock = () -> Instant.ofEpochMilli(cluster.millis);
+    private CommitLoop loop = loop(relay);
+
+    private boolean readsFail;
+    private boolean writesFail;
+
+    @BeforeEach
+    void load() {
+        when(relay.untilPass()).thenReturn(1_000L);
+        review();
+        clearInvocations(relay);
+    }
+
+    @Test
+    void lateRosterDoesNotHideAnOutage() {
+        enlist("Ada");
+        writesFail = true;
+        review();
+        review();
+
+        cluster.delayAnswersTo(SaveCommand.TakeCheckpoint.class);
+        review();
+        assertThat(status.outage()).isNotNull();
+
+        writesFail = false;
+        cluster.deliverAnswers();
+        review();
+        assertThat(status.outage()).isNull();
+        assertThat(rows.workers).containsOnlyKeys("Ada");
+    }
+
+    @Test
+    void nextStepSavesALateCheckpointWithoutAReview() {
+        cluster.delayAnswersTo(SaveCommand.TakeCheckpoint.class);
+        review();
+        enlist("Ada");
+        loop.requestSave(ROSTER.kind(), ROSTER.key());
+        loop.step(false);
+
+        cluster.deliverAnswers();
+        loop.step(false);
+
+        assertThat(rows.workers).containsOnlyKeys("Ada");
+    }
+
+    @Test
+    void rowWithALateAnswerIsSentOnceAndDelaysNoOtherRow() {
+        useRealRelay();
+        cluster.delayAnswersTo(ApplyOutbox.class);
+        commitRow("Ada");
+        cluster.delayAnswersTo(SaveCommand.TakeCheckpoint.class);
+        review();
+
+        commitRow("Bob");
+        assertThat(cluster.roster().find("Bob")).isNotNull();
+        cluster.deliverOldestAnswer();
+        review();
+        cluster.deliverAnswers();
+        review();
+        review();
+
+        assertThat(sentNames()).containsOnlyOnce("Ada");
+        assertThat(rows.outbox).isEmpty();
+    }
+
+    @Test
+    void laterRowsOfAWorkerFollowAfterASaveEvenIfAnAnswerNeverComes() {
+        useRealRelay();
+        cluster.delayAnswersTo(ApplyOutbox.class);
+        commitRow("Ada");
+        commitRow("Ada");
+
+        review();
+        review();
+
+        assertThat(sentNames()).containsExactly("Ada", "Ada");
+        assertThat(rows.outbox).isEmpty();
+    }
+
+    @Test
+    void rowIsSentAgainIfItsLateAnswerRefusesIt() {
+        OutboxRelay.Kind kind = useRealRelay();
+        when(kind.reserveForRow(anyLong())).thenReturn(false, true);
+        cluster.delayAnswersTo(ApplyOutbox.class);
+        commitRow("Ada");
+
+        cluster.deliverAnswers();
+        review();
+
+        assertThat(cluster.roster().find("Ada")).isNotNull();
+    }
+
+    @Test
+    void lateRosterDoesNotHoldUpTheCheckForLostRows() {
+        cluster.delayAnswersTo(RosterQuery.SelectWorkers.class);
+        enlist("Ada");
+
+        review();
+
+        assertThat(cluster.received).hasAtLeastOneElementOfType(RosterQuery.SelectWorkers.class);
+        assertThat(cluster.millis).isLessThan(2_500);
+        assertThat(rows.workers).containsOnlyKeys("Ada");
+    }
+
+    @Test
+    void relayDoesNotDependOnALateSummary() {
+        makePassDue();
+        cluster.delayAnswersTo(SaveCommand.Summarize.class);
+
+        review();
+
+        verify(relay).continuePass(eq(Map.of(ROSTER, rows.mark(ROSTER))), any());
+    }
+
+    @Test
+    void workersOfWakeUpCallsShareAPageAndWaitForNoReview() {
+        review();
+        makePassDue();
+        Set<WorkerId> workers = Set.of(new WorkerId(ROSTER, "Ada"), new WorkerId(ROSTER, "Bob"));
+
+        workers.forEach(worker -> loop.requestRelay(List.of(worker)));
+        loop.step(false);
+
+        verify(relay).applyWorkers(eq(workers), eq(Map.of(ROSTER, rows.mark(ROSTER))), any());
+        verify(relay, never()).requestPass();
+        verify(relay, never()).continuePass(any(), any());
+    }
+
+    @Test
+    void workerOfASingleCommitGoesBeforeBatchesThatOverflow() {
+        review();
+        WorkerId paid = new WorkerId(ROSTER, "Paid");
+        WorkerId placed = new WorkerId(ROSTER, "Placed");
+
+        loop.requestRelay(Collections.nCopies(1_000, placed));
+        loop.requestRelay(List.of(paid));
+        loop.step(false);
+
+        InOrder order = inOrder(relay);
+        order.verify(relay).applyWorkers(eq(Set.of(paid)), any(), any());
+        order.verify(relay).applyWorkers(eq(Set.of(placed)), any(), any());
+    }
+
+    @Test
+    void relayGetsTheMarkOfTheLastSaveWithoutAskingTheRoster() {
+        enlist("Ada");
+        review();
+        review();
+        cluster.received.clear();
+
+        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, rows.mark(ROSTER));
+        assertThat(cluster.received).isEmpty();
+    }
+
+    @Test
+    void relayGetsNoMarkFromBeforeTheLossOfAnInstance() {
+        cluster.permit = Permit.granted(2, 2);
+
+        assertThat(marksForWakeUpCall()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void relayLearnsOfTheSaveOfAnotherInstanceByAReviewOrARefusal(boolean isRefused) {
+        enlist("Ada");
+        RosterCheckpoint saved = Objects.requireNonNull(cluster.roster().checkpoint());
+        rows.commit(0, Map.of(ROSTER, saved), 0);
+        if (isRefused) {
+            loop.requestSave(ROSTER.kind(), ROSTER.key());
+            loop.step(false);
+        } else {
+            loop.requestReview();
+        }
+        cluster.roster().compare(saved.from(), saved.to(), 0);
+
+        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, saved.to());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 501})
+    void wakeUpCallForNoOrTooManyWorkersBeginsAPass(int workers) {
+        review();
+        makePassDue();
+
+        loop.requestRelay(Collections.nCopies(workers, new WorkerId(ROSTER, "Ada")));
+        loop.step(false);
+
+        verify(relay).requestPass();
+        verify(relay).continuePass(any(), any());
+    }
+
+    @Test
+    void earlyReviewKeepsTheTimeOfTheNextPass() {
+        when(relay.untilPass()).thenReturn(150L);
+        review();
+
+        loop.requestReview();
+
+        assertThat(loop.step(false)).isLessThanOrEqualTo(151);
+        verify(relay, never()).continuePass(any(), any());
+    }
+
+    @Test
+    void passFindsTheWorkersOfAFailedRead() {
+        when(relay.applyWorkers(any(), any(), any())).thenThrow(new StoreException("No connection", false));
+        review();
+        makePassDue();
+        loop.requestRelay(List.of(new WorkerId(ROSTER, "Ada")));
+        loop.step(false);
+
+        loop.step(false);
+
+        verify(relay).requestPass();
+        verify(relay).continuePass(any(), any());
+    }
+
+    @Test
+    void instanceThatMayNotActNoticesTheEndOfAnOutage() {
+        enlist("Ada");
+        writesFail = true;
+        review();
+        readsFail = true;
+        cluster.permit = Permit.denied("Cut off");
+        review();
+        assertThat(status.outage()).isNotNull();
+
+        readsFail = writesFail = false;
+        review();
+
+        assertThat(status.outage()).isNull();
+        assertThat(status.failure()).isNull();
+        assertThat(rows.workers).isEmpty();
+    }
+
+    @Test
+    void readsOfAnInstanceThatMayNotActDoNotEndAnOutageOfWrites() {
+        enlist("Ada");
+        writesFail = true;
+        review();
+        review();
+
+        cluster.permit = Permit.denied("Cut off");
+        review();
+
+        assertThat(status.outage()).isNotNull();
+    }
+
+    @Test
+    void shutdownSavesAgainIfTheStoreLosesRowsMeanwhile() {
+        enlist("Ada");
+        review();
+        enlist("Bob");
+        assertThat(loop.step(true)).isNotEqualTo(StoreLoop.DONE);
+
+        rows.workers.clear();
+        finishShutdown();
+
+        assertThat(rows.workers).containsOnlyKeys("Ada", "Bob");
+    }
+
+    @Test
+    void shutdownSavesCallsWhileItWaitsForARoster() {
+        cluster.delayAnswersTo(SaveCommand.QueueDeferredChanges.class);
+        enlist("Ada");
+        loop.requestSave(ROSTER.kind(), ROSTER.key());
+
+        assertThat(loop.step(true)).isNotEqualTo(StoreLoop.DONE);
+
+        assertThat(rows.workers).containsOnlyKeys("Ada");
+    }
+
+    @Test
+    void shutdownThatBeginsAgainTakesNoTargetFromALateAnswer() {
+        enlist("Ada");
+        review();
+        cluster.delayAnswersTo(SaveCommand.QueueDeferredChanges.class);
+        loop.step(true);
+        cluster.deliverAnswers();
+        enlist("Bob");
+
+        rows.workers.clear();
+        cluster.received.clear();
+        loop.step(true);
+
+        assertThat(cluster.received).hasAtLeastOneElementOfType(SaveCommand.QueueDeferredChanges.class);
+        finishShutdown();
+        assertThat(rows.workers).containsOnlyKeys("Ada", "Bob");
+    }
+
+    @Test
+    void relayGetsTheMarkThatAComparisonHasFound() {
+        enlist("Ada");
+        RosterCheckpoint saved = Objects.requireNonNull(cluster.roster().checkpoint());
+        rows.commit(0, Map.of(ROSTER, saved), 0);
+        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, saved.from());
+        clearInvocations(relay);
+
+        cluster.millis += 5_000;
+        cluster.delayAnswersTo(SaveCommand.TakeCheckpoint.class);
+        review();
+
+        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, saved.to());
+    }
+
+    @Test
+    void shutdownDoesNotWaitForChangesAfterItsStart() {
+        enlist("Ada");
+        loop.step(true);
+        enlist("Bob");
+
+        assertThat(loop.step(true)).isEqualTo(StoreLoop.DONE);
+        assertThat(rows.workers).containsKey("Ada");
+    }
+
+    private Map<RosterId, Mark> marksForWakeUpCall() {
+        loop.requestRelay(List.of(new WorkerId(ROSTER, "Ada")));
+        loop.step(false);
+        ArgumentCaptor<Map<RosterId, Mark>> marks = ArgumentCaptor.captor();
+        verify(relay).applyWorkers(any(), marks.capture(), any());
+        return marks.getValue();
+    }
+
+    private CommitLoop loop(OutboxRelay outbox) {
+        CommitLoop created = new CommitLoop(
+                table(),
+                outbox,
+                cluster.instances,
+                cluster.acknowledgments,
+                FakeCluster.unlimitedHeap(),
+                CrashCheck.NONE,
+                targets -> {},
+                status,
+                ReflectionUtils::rethrowRuntimeException,
+                clock,
+                cluster::nanos);
+        created.serve(Map.of(ROSTER.kind(), cluster.rosters));
+        return created;
+    }
+
+    private OutboxRelay.Kind useRealRelay() {
+        OutboxRelay.Kind kind = mock();
+        when(kind.isWritable()).thenReturn(true);
+        when(kind.reserveForRow(anyLong())).thenReturn(true);
+        loop = loop(table().relay(Map.of(ROSTER.kind(), kind), clock));
+        review();
+        return kind;
+    }
+
+    /** Enlists a worker by the outbox, and takes the step of its wake-up call. */
+    private void commitRow(String name) {
+        NewWorker worker = new NewWorker(name, new byte[] {'1'}, Deadline.planned(0, 1));
+        OutboxRow row = new OutboxRow(rows.nextOutboxId(), ROSTER, OutboxRow.Operation.ENLIST, 1, name, worker, null);
+        rows.outbox.put(row.id(), row);
+        loop.requestRelay(List.of(row.workerId()));
+        loop.step(false);
+    }
+
+    private Stream<String> sentNames() {
+        return cluster.received.stream()
+                .filter(ApplyOutbox.class::isInstance)
+                .flatMap(command -> ((ApplyOutbox) command).changes().stream())
+                .map(change -> change.row().receipt().name());
+    }
+
+    private void makePassDue() {
+        when(relay.untilPass()).thenReturn(0L);
+    }
+
+    private void enlist(String name) {
+        assertThat(FakeCluster.enlistCommand(name).run(cluster.roster())).isOne();
+    }
+
+    private void review() {
+        cluster.millis += 1_000;
+        loop.step(false);
+    }
+
+    private void finishShutdown() {
+        for (int steps = 0; loop.step(true) != StoreLoop.DONE; steps++) {
+            assertThat(steps).isLessThan(10);
+        }
+    }
+
+    private SimulatedTable table() {
+        SimulatedRows.Connection connection = new SimulatedRows.Connection() {
+            @Override
+            public <T> T read(Function<SimulatedRows, T> transaction) {
+                return execute(transaction, readsFail);
+            }
+
+            @Override
+            public <T> T write(Function<SimulatedRows, T> transaction) {
+                return execute(transaction, writesFail);
+            }
+        };
+        return new SimulatedTable(connection) {
+            @Override
+            public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
+                return connection.write(stored -> stored.commit(epoch, checkpoints, now));
+            }
+        };
+    }
+
+    private <T> T execute(Function<SimulatedRows, T> transaction, boolean fails) {
+        if (fails) {
+            throw new StoreException("The store is away", false);
+        }
+        return transaction.apply(rows);
+    }
+}

@@ -1,0 +1,60 @@
+package dev.dispatch.engine.store.tables;
+
+import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.grid.metrics.Meters;
+import dev.dispatch.grid.metrics.TaskFailures;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.sql.ApplicationDatabase;
+import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.TestSettings;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
+
+/** Adds the tables and stores of this package to what a test can open. */
+public final class OpenStores extends DispatchExtension {
+    static final RosterId SITES = new RosterId("sites", 5);
+
+    WorkerTable table(ApplicationDatabase database) {
+        WorkerTable table = newTable(database);
+        closeLater(() -> table.database().disconnect());
+        return table;
+    }
+
+    WorkerTable opened(DataSource pool) {
+        WorkerTable table = table(new ApplicationDatabase(pool));
+        table.open();
+        return table;
+    }
+
+    /** The store of {@code dispatch.store.type=application}. */
+    WorkerStore store(DataSource pool) {
+        return store(TestSettings.of(), new StaticListableBeanFactory(Map.of("pool", pool)));
+    }
+
+    /** The store of {@code dispatch.store.url}, without a password. */
+    WorkerStore store(String url) {
+        return store(
+                TestSettings.of("dispatch.store.url=" + url, "dispatch.store.username=" + PostgresqlServer.USER), null);
+    }
+
+    WorkerStore store(DispatchProperties settings, @Nullable ListableBeanFactory application) {
+        WorkerStore store = WorkerStore.open(settings, application, new TaskFailures(Meters.NONE))
+                .orElseThrow();
+        closeLater(store::close);
+        return store;
+    }
+
+    /** The table of the cluster "shop". It is not open yet, and the caller disconnects it. */
+    public static WorkerTable newTable(ApplicationDatabase database) {
+        return new WorkerTable(new WorkerSchema(database.withTables(WorkerSchema.names("shop")), true), "shop");
+    }
+
+    public static void save(WorkerTable table, String... names) {
+        Checkpoints.save(table, Map.of(SITES, Checkpoints.workers(names)));
+    }
+}

@@ -1,0 +1,77 @@
+package dev.dispatch.engine.store.tables;
+
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.value.CheckpointMail;
+import dev.dispatch.grid.roster.RosterId;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** The tables of messages and of idempotency keys in a simulated database. */
+public final class SimulatedMail {
+
+    private record Row(RosterId roster, Envelope envelope) {}
+
+    private final Map<UUID, Row> messages = new LinkedHashMap<>();
+    private final Map<Object, UsedKey> keys = new HashMap<>();
+
+    SimulatedMail() {}
+
+    void addAll(SimulatedMail other) {
+        messages.putAll(other.messages);
+        keys.putAll(other.keys);
+    }
+
+    void write(RosterId roster, CheckpointMail mail, boolean isFull) {
+        if (isFull) {
+            messages.values().removeIf(row -> row.roster().equals(roster));
+        }
+        mail.removed().forEach(removed -> messages.remove(removed.id()));
+        mail.messages().forEach(envelope -> messages.put(envelope.id(), new Row(roster, stored(envelope))));
+        mail.keys().forEach(key -> keys.put(key.identity(), key));
+    }
+
+    /** The table does not store the caller. */
+    private static Envelope stored(Envelope envelope) {
+        Message sent = envelope.message();
+        return new Envelope(
+                new Message(
+                        sent.id(),
+                        sent.name(),
+                        sent.type(),
+                        sent.body(),
+                        sent.key(),
+                        sent.sentAt(),
+                        sent.trace(),
+                        null),
+                envelope.position(),
+                envelope.status(),
+                envelope.dueAt(),
+                envelope.attempts(),
+                envelope.failingSince(),
+                envelope.failure());
+    }
+
+    public Stream<Envelope> messages() {
+        return messages.values().stream().map(Row::envelope);
+    }
+
+    List<Envelope> messagesOf(RosterId roster) {
+        return messages.values().stream()
+                .filter(row -> row.roster().equals(roster))
+                .map(Row::envelope)
+                .sorted(Comparator.comparingLong(Envelope::position))
+                .toList();
+    }
+
+    public boolean hasKey(String name, String key, long now) {
+        UsedKey used = keys.get(UsedKey.identity(name, key));
+        return used != null && used.expiresAt() > now;
+    }
+}

@@ -1,0 +1,107 @@
+package dev.dispatch.engine.store.tables;
+
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.RemovedMessage;
+import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.value.CheckpointMail;
+import dev.dispatch.engine.model.value.FollowUp;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.RosterId;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Makes and commits mail without a roster. */
+final class TestMail {
+
+    private TestMail() {}
+
+    static Message message(String name, int number) {
+        return new Message(
+                UUID.randomUUID(),
+                name,
+                "Add",
+                String.valueOf(number).getBytes(StandardCharsets.UTF_8),
+                null,
+                number,
+                null,
+                null);
+    }
+
+    static List<Envelope> waiting(String name, int from, int to) {
+        return IntStream.range(from, to)
+                .mapToObj(number -> new Envelope(message(name, number), number, Envelope.Status.WAITING, 1))
+                .toList();
+    }
+
+    static OutboxRow send(RosterId roster, Message message) {
+        NewWorker initial =
+                new NewWorker(message.name(), new byte[] {'0'}, WorkerEntry.Deadline.planned(Roster.NEVER, 1));
+        return new OutboxRow(0, roster, OutboxRow.Operation.SEND, 1, message.name(), initial, message);
+    }
+
+    static CheckpointMail messages(List<Envelope> messages) {
+        return new CheckpointMail(messages, List.of(), List.of(), List.of());
+    }
+
+    static CheckpointMail removals(List<Envelope> messages) {
+        return new CheckpointMail(
+                List.of(),
+                messages.stream()
+                        .map(each -> new RemovedMessage(each.name(), each.id()))
+                        .toList(),
+                List.of(),
+                List.of());
+    }
+
+    static CheckpointMail keys(List<UsedKey> keys) {
+        return new CheckpointMail(List.of(), List.of(), keys, List.of());
+    }
+
+    static CheckpointMail followUps(List<OutboxRow> rows) {
+        return new CheckpointMail(
+                List.of(),
+                List.of(),
+                List.of(),
+                rows.stream()
+                        .map(row -> new FollowUp(UUID.randomUUID(), "Sender", row))
+                        .toList());
+    }
+
+    static RosterCheckpoint checkpoint(Mark from, CheckpointMail mail, String... workers) {
+        return new RosterCheckpoint(
+                from,
+                Checkpoints.mark(from.number() + 1),
+                Checkpoints.workers(workers),
+                false,
+                List.of(),
+                List.of(),
+                mail,
+                List.of());
+    }
+
+    /** Looks up keys of a worker in one query. */
+    static Map<KeyTable.Id, Long> expiries(WorkerTable table, RosterId roster, String name, String... keys) {
+        List<KeyTable.Id> ids = Stream.of(keys)
+                .map(key -> KeyTable.Id.of(roster.kind(), name, key))
+                .toList();
+        return table.database().query(jdbc -> KeyTable.findExpiries(table.database(), jdbc, ids));
+    }
+
+    /** Commits from the stored mark. */
+    static FencedTable.Outcome commit(WorkerTable table, RosterId roster, CheckpointMail mail, String... workers) {
+        Mark from = Objects.requireNonNull(table.marks(Set.of(roster)).get(roster));
+        return table.commit(0, Map.of(roster, checkpoint(from, mail, workers)), 0);
+    }
+}
