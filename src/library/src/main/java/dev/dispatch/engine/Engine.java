@@ -1,5 +1,8 @@
 package dev.dispatch.engine;
 
+import dev.dispatch.grid.cluster.PermitSource;
+import java.util.concurrent.ConcurrentHashMap;
+
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.call.FollowUpDelivery;
@@ -147,7 +150,7 @@ public final class Engine {
     private final Map<String, KindClient<?>> declared = new ConcurrentSkipListMap<>();
 
     /** All kinds that run here, by name. Besides the declared kinds, those are the {@link ForeignKinds}. */
-    private final Map<String, RunningKind> kinds = new ConcurrentSkipListMap<>();
+    private final Map<String, RunningKind> kinds = new ConcurrentHashMap<>();
 
     // The start sets these in this order. The first two stay empty without a store, and the last two without kinds
     private volatile Optional<WorkerStore> store = Optional.empty();
@@ -274,6 +277,8 @@ public final class Engine {
                     new NameClaims(hazelcast, password, properties, List.of()),
                     ClusterClock.of(hazelcast, properties),
                     failures.get(),
+                    // With a store, this instance may act only while the member list in the store names it
+                    membership.isPresent() ? membership.get()::permits : () -> PermitSource.ALWAYS,
                     () -> ownLoops().allMatch(TurnLoop::isIdle),
                     this::onMemberEvent);
         } catch (RuntimeException e) {
@@ -282,8 +287,7 @@ public final class Engine {
         }
         member().acceptAnnouncements();
         MigrationPacer.install(hazelcast, properties.cluster().backups(), instances()::membershipView);
-        // With a store, this instance may act only while the member list in the store names it. That is its permit
-        membership.map(service -> service.start(hazelcast)).ifPresent(gate()::setPermitSource);
+        membership.ifPresent(service -> service.start(hazelcast));
     }
 
     /**
@@ -295,11 +299,7 @@ public final class Engine {
         RunningKind.Shared parts = buildSharedParts(properties);
         shared = parts;
         parts.directory().warnOfMissingKinds();
-        for (KindClient<?> client : declared.values()) {
-            RunningKind kind = new RunningKind(client, parts);
-            kinds.put(kind.name(), kind);
-            kind.checkNamingStrategy();
-        }
+        declared.forEach((name, client) -> kinds.put(name, new RunningKind(client, parts)));
         // All kinds have their rosters at the same instances, so one monitor serves them all
         monitor = kinds.values().stream()
                 .findAny()
@@ -326,17 +326,20 @@ public final class Engine {
                         .toList();
         KindPauses pauses = findPauses();
         new OwnerClocks(clock, clusterClock).registerAt(hazelcast);
+        var rosters = new KindView<>(kinds, RunningKind::rosters);
         HeapSurvey heaps = new HeapSurvey(
-                instances(), this::rostersByKind, 1 + properties.cluster().backups(), CurrentTurn::bytesOfAllFollowUps);
+                instances(), rosters, 1 + properties.cluster().backups(), CurrentTurn::bytesOfAllFollowUps);
         HeapBudget heap = new HeapBudget(heaps::measure, System::nanoTime);
         Acknowledgments acknowledgments =
                 Acknowledgments.register(hazelcast, instances().process());
+        Map<String, KindClient<?>> clients = new KindView<>(kinds, RunningKind::client);
         FollowUpForwarder followUps = new FollowUpForwarder(
-                new FollowUpDelivery(this::findForFollowUps, clock),
+                new FollowUpDelivery(clients::get, clock),
                 this::forwardLater,
                 failures.get().of("follow-ups"));
         CrashCheck crashes = membership.map(MembershipService::crashCheck).orElse(CrashCheck.NONE);
-        store.ifPresent(opened -> opened.connect(hazelcast, instances(), acknowledgments, heap, crashes));
+        var stored = new WorkerStore.Kinds(rosters, clients, new KindView<>(kinds, kind -> kind.keepEnded));
+        store.ifPresent(opened -> opened.connect(hazelcast, instances(), acknowledgments, heap, crashes, stored));
         return new RunningKind.Shared(
                 member(),
                 properties,
@@ -722,15 +725,6 @@ public final class Engine {
     private List<FailureGroup> ownFailedCalls(String name) {
         RunningKind kind = kinds.get(name);
         return kind != null && kind.hasBean() ? kind.loop().failedCalls() : List.of();
-    }
-
-    private Map<String, BatchingRosters> rostersByKind() {
-        return kinds.values().stream().collect(Collectors.toMap(RunningKind::name, RunningKind::rosters));
-    }
-
-    private @Nullable KindClient<?> findForFollowUps(String name) {
-        RunningKind kind = kinds.get(name);
-        return kind != null && kind.client().wasOpened() ? kind.client() : null;
     }
 
     private void forwardLater(Runnable task, Duration delay) {

@@ -98,7 +98,7 @@ final class ForeignKinds {
             kinds.put(kind.name(), kind);
             kind.start(watch);
         }
-        kind.keepEnded(Duration.ofMillis(description.keepEndedMillis()));
+        kind.keepEnded = Duration.ofMillis(description.keepEndedMillis());
         if (!kind.isDeployed()) {
             log.info(
                     "Only other instances have the Worker bean {}; this one keeps its share of these workers, but takes none of their turns",

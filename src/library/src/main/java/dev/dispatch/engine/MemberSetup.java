@@ -17,7 +17,6 @@ import dev.dispatch.engine.settings.LibrarySetting;
 import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.membership.Overview;
 import dev.dispatch.engine.store.outbox.OutboxTypes;
-import dev.dispatch.engine.turn.TurnLoopLifecycle;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.cluster.GridMember;
 import dev.dispatch.grid.member.CompactType;
@@ -123,7 +122,7 @@ final class MemberSetup {
         config.addMapConfig(stackTraces);
         // A reservation of a rate limit must not wait for a lost backup
         config.addMapConfig(
-                new MapConfig(TurnLoopLifecycle.RATES).setBackupCount(0).setAsyncBackupCount(1));
+                new MapConfig(RunningKind.RATE_MAP).setBackupCount(0).setAsyncBackupCount(1));
 
         CompactType.register(config, WorkerProtocol.types());
         CompactType.register(config, OutboxTypes.all());

@@ -1,5 +1,23 @@
 package dev.dispatch.engine;
 
+import dev.dispatch.engine.cluster.KindPause;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.value.RosterCount;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.deploy.ScheduleReview;
+import dev.dispatch.engine.turn.limits.RateLimit;
+import dev.dispatch.engine.turn.observation.KindMetrics;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+import org.springframework.util.ErrorHandler;
+
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.BatchingRosters;
@@ -13,7 +31,6 @@ import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.deploy.NamingStrategyCheck;
 import dev.dispatch.engine.turn.TurnLoop;
-import dev.dispatch.engine.turn.TurnLoopLifecycle;
 import dev.dispatch.grid.cluster.GridMember;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.member.transport.Transport;
@@ -31,8 +48,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * One kind of workers at this instance: its rosters, the client through which calls reach them, and the loop that takes
- * their turns. Thread-safe.
+ * One kind of workers at this instance. It builds and connects the three parts that each kind needs: its rosters in the
+ * cluster, the {@link KindClient} through which calls reach them, and the {@link TurnLoop} that takes their turns. The
+ * save loop is not among these parts, because all kinds share one. Thread-safe.
  */
 public final class RunningKind {
 
@@ -41,6 +59,13 @@ public final class RunningKind {
 
     /** The Hazelcast map of the stack traces of all kinds. */
     static final String STACK_TRACE_MAP = "stack-traces";
+
+    /** The Hazelcast map in which the instances share the {@link RateLimit} of each kind. */
+    static final String RATE_MAP = "rates";
+
+    private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(2);
+    private static final int IDLE_SECONDS = 30;
+    private static final int JAVA_WITH_VIRTUAL_THREADS = 21;
 
     /** The parts of an instance that all its kinds share. */
     record Shared(
@@ -56,93 +81,147 @@ public final class RunningKind {
 
     private final KindClient<?> client;
     private final Shared shared;
-    private final Optional<WorkerStore> store;
     private final BatchingRosters rosters;
     private final ReplicatingClient replicas;
-    private final TurnLoopLifecycle<?> turns;
+    private final KindMetrics metrics;
+    private final Executor threads;
+    private final TurnLoop<?> loop;
 
     /** Empty with a store, because an instance then drops its rosters before it rejoins the others after a split. */
     private final Optional<RosterMerges> merges;
 
+    /** How long the store keeps the workers that have ended. For a foreign kind, other instances decide that. */
+    volatile Duration keepEnded;
+
     /**
-     * Starts nothing yet.
+     * Builds the parts, and lets the client accept calls.
      *
-     * @throws StartRefusedException if the settings of the kind do not fit this instance
+     * @throws StartRefusedException if the settings or the existing states of the kind do not fit this instance
      */
     RunningKind(KindClient<?> client, Shared shared) {
+        WorkerKind<?> kind = client.kind();
         HazelcastInstance hazelcast = shared.member().hazelcast();
         Instances instances = shared.member().instances();
+        Optional<WorkerStore> store = shared.calls().store();
         this.client = client;
         this.shared = shared;
-        this.store = shared.calls().store();
+        this.keepEnded = kind.settings().keepEnded();
         this.rosters = new BatchingRosters(
                 hazelcast,
                 Transport.of(hazelcast),
                 instances,
-                ROSTER_MAP_PREFIX + name(),
+                ROSTER_MAP_PREFIX + kind.name(),
                 store.isPresent(),
                 "The instance where this worker belongs has not loaded it yet");
+        if (hasBean()) {
+            NamingStrategyCheck.run(kind, rosters, instances.processes().size() > 1, store);
+        }
+        if (kind.settings().awaitStore() && store.isEmpty()) {
+            throw new StartRefusedException(
+                    "dispatch.workers.%s.await-store=true: needs a store; set dispatch.store.type"
+                            .formatted(kind.name()));
+        }
         this.replicas = new ReplicatingClient(
-                rosters, instances, shared.properties(), System::nanoTime, LockSupport::parkNanos);
-        this.turns = new TurnLoopLifecycle<>(
-                client.kind(),
+                kind.name(),
+                rosters,
+                instances,
+                shared.properties(),
+                store.isPresent() ? shared.calls().acknowledgments() : null,
+                System::nanoTime,
+                LockSupport::parkNanos);
+        this.metrics = new KindMetrics(
+                shared.failures().meters(), kind.name(), kind.isRecurring(), kind.receives(), this::countOwnWorkers);
+        this.threads = newExecutor(kind);
+        ErrorHandler errors = shared.failures().of("workers-" + kind.name());
+        double rate = kind.settings().rate();
+        this.loop = new TurnLoop<>(
+                kind,
                 replicas,
-                new TurnLoopLifecycle.Context(
-                        hazelcast,
-                        store.map(WorkerStore::commitLoop).orElse(null),
-                        hasBean() ? shared.calls().gates() : List.of(),
-                        shared.clock(),
-                        shared.member().clusterClock(),
-                        shared.failures(),
-                        store.map(WorkerStore::keys).orElse(null),
-                        this::onEvents));
+                store.map(WorkerStore::commitLoop).orElse(null),
+                shared.clock(),
+                threads,
+                hasBean() ? shared.calls().gates() : List.of(),
+                Double.isInfinite(rate)
+                        ? null
+                        : new RateLimit<>(
+                                kind.name(),
+                                rate,
+                                hazelcast.getMap(RATE_MAP),
+                                shared.member().clusterClock(),
+                                threads,
+                                errors),
+                metrics,
+                errors,
+                store.map(WorkerStore::keys).orElse(null),
+                this::onEvents);
+        kind.observer().stackTraces().shareIn(hazelcast.getMap(STACK_TRACE_MAP));
         this.merges = store.isPresent()
                 ? Optional.empty()
                 : Optional.of(new RosterMerges(rosters, List::of, shared.failures()).listenTo(hazelcast));
-    }
-
-    /** Refuses the start if this instance would misread the states that exist. Must precede {@link #start}. */
-    void checkNamingStrategy() {
-        boolean hasOthers = replicas.instances().processes().size() > 1;
-        NamingStrategyCheck.run(client.kind(), rosters, hasOthers, store);
-    }
-
-    /** Accepts calls, and has the rosters of this instance loaded and saved. No scheduled turn runs yet. */
-    void start(ClusterMonitor monitor) {
-        HazelcastInstance hazelcast = shared.member().hazelcast();
-        client.kind().observer().stackTraces().shareIn(hazelcast.getMap(STACK_TRACE_MAP));
-        shared.pauses().subscribe(name(), pause -> {
-            client.setPause(pause);
-            loop().setPause(pause);
-        });
+        shared.pauses().subscribe(kind.name(), this::setPause);
         client.open(replicas, shared.calls());
-        turns.start(monitor);
-        if (hasBean()) {
-            loop().answerCallsOnly();
-        }
-        keepEnded(client.kind().settings().keepEnded());
     }
 
-    /** Sets how long the store keeps the workers that have ended. */
-    void keepEnded(Duration retention) {
-        store.ifPresent(opened -> opened.serve(name(), rosters, client, retention));
+    private static Executor newExecutor(WorkerKind<?> kind) {
+        String prefix = kind.name() + "-";
+        if (kind.settings().virtualThreads()) {
+            if (Runtime.version().feature() < JAVA_WITH_VIRTUAL_THREADS) {
+                throw new StartRefusedException("dispatch.workers.%s.virtual-threads=true: needs Java %d or newer"
+                        .formatted(kind.name(), JAVA_WITH_VIRTUAL_THREADS));
+            }
+            SimpleAsyncTaskExecutor virtual = new SimpleAsyncTaskExecutor(prefix);
+            virtual.setVirtualThreads(true);
+            return virtual;
+        }
+        CustomizableThreadFactory factory = new CustomizableThreadFactory(prefix);
+        factory.setDaemon(true); // a turn that ignores its interrupt must not keep the process
+        return new ThreadPoolExecutor(
+                0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
+    }
+
+    /** Starts the loop. It maintains the rosters of this instance and answers callers, but takes no scheduled turns. */
+    void start(ClusterMonitor monitor) {
+        monitor.subscribe(loop::noticeChange);
+        loop.start();
+        if (hasBean()) {
+            loop.answerCallsOnly();
+        }
     }
 
     /** Begins to take scheduled turns, and to apply the schedules that a deploy has changed. */
     void takeTurns(TaskThread background) {
-        turns.takeTurns(client, background, () -> shared.directory().processesWith(name()));
+        loop.takeTurns();
+        ScheduleReview<?> review = new ScheduleReview<>(client.kind(), client, shared.clock());
+        Supplier<List<UUID>> processes = () -> shared.directory().processesWith(name());
+        // A review reads all workers. After a join, the turns of the arriving rosters come first
+        Duration delay = processes.get().size() > 1 ? REVIEW_INTERVAL : Duration.ZERO;
+        var unused = background.repeat(
+                () -> review.run(rosters.all(), replicas.instances().process(), processes.get()), delay, REVIEW_INTERVAL);
     }
 
-    /** The turn loop has fetched these events from a roster, such as replies and dead letters. */
+    /** While an operator has paused the kind, the loop asks for no turns, and {@code Workers.call} is refused. */
+    private void setPause(@Nullable KindPause pause) {
+        client.setPause(pause);
+        loop.setPause(pause);
+    }
+
+    /** The loop has fetched these events from a roster, such as replies and dead letters. */
     private void onEvents(String kind, int roster, RosterEvents events) {
         client.onEvents(roster, events);
         shared.events().on(kind, roster, events);
     }
 
-    /** Waits for the calls that are under way, and ends the loop. The client must refuse further calls by now. */
+    /**
+     * Waits for the calls that are under way; the client must refuse further calls by now. Then ends the loop, and each
+     * thread of turns as soon as it is idle.
+     */
     void stop() {
         client.awaitChanges();
-        turns.stop();
+        loop.stop();
+        if (threads instanceof ThreadPoolExecutor pool) {
+            // A shutdown would reject a task from the last step of the loop
+            pool.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
+        }
     }
 
     /** Stops merging rosters after splits. */
@@ -153,13 +232,13 @@ public final class RunningKind {
     /** Refuses all calls with this message, and interrupts all turns. */
     void abort(String message) {
         client.refuse(message);
-        loop().endTurns();
-        loop().interruptTurns();
+        loop.endTurns();
+        loop.interruptTurns();
     }
 
     /** Runs an action soon if rosters of any instance wait in the store for room. */
     void onHeapShortage(Runnable action) {
-        var unused = rosters.submit(replicas.keys(), new FindHeapShortage()).thenAccept(shortages -> {
+        var unused = rosters.submit(rosters.all(), new FindHeapShortage()).thenAccept(shortages -> {
             if (!shortages.isEmpty()) {
                 action.run();
             }
@@ -177,7 +256,18 @@ public final class RunningKind {
 
     /** How late the turns of this kind are at this instance. */
     public Duration lateness() {
-        return turns.lateness();
+        return metrics.lateness();
+    }
+
+    private RosterCount countOwnWorkers() {
+        return rosters
+                .submit(rosters.own(), new WorkerCommand.CountWorkers())
+                .toCompletableFuture()
+                .orTimeout(1, TimeUnit.SECONDS)
+                .join()
+                .values()
+                .stream()
+                .reduce(RosterCount.NONE, RosterCount::plus);
     }
 
     /** Whether this instance has the Worker bean, and so takes turns. */
@@ -199,7 +289,7 @@ public final class RunningKind {
     }
 
     TurnLoop<?> loop() {
-        return turns.loop();
+        return loop;
     }
 
     ReplicatingClient replicas() {

@@ -1,5 +1,7 @@
 package dev.dispatch.simulation;
 
+import dev.dispatch.grid.cluster.PermitSource;
+
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
@@ -54,11 +56,13 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         return context;
     }
 
-    ReplicatingClient client() {
+    ReplicatingClient client(Acknowledgments acknowledgments) {
         return new ReplicatingClient(
+instance.kind.name(),
                 rosters(),
                 instances(),
                 world.scenario.mode().properties,
+world.scenario.hasStore() ? acknowledgments : null,
                 world.time::nanos,
                 nanos -> instance.sleep(3 * TimeUnit.NANOSECONDS.toMillis(nanos))); // each retry takes real time
     }
@@ -91,7 +95,7 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
     }
 
     private Gate gate() {
-        Gate gate = new Gate(1, () -> instance.member.view.dataMembers().size(), () -> Instance.State.ACTIVE);
+        Gate gate = new Gate(1, () -> instance.member.view.dataMembers().size(), () -> Instance.State.ACTIVE, () -> world.scenario.hasStore() ? instance.store() : PermitSource.ALWAYS);
         gate.setFreezeCheck(instance::isSuspended);
         gate.closeDuring(instance.merges);
         return gate;

@@ -8,7 +8,6 @@ import dev.dispatch.engine.call.FollowUpForwarder;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.call.KindWorkers;
 import dev.dispatch.engine.cluster.ClusterMonitor;
-import dev.dispatch.engine.cluster.DurableClient;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.turn.TurnInternals;
@@ -61,7 +60,6 @@ final class SimulatedInstance {
     final WorkerKind<State> kind;
     final HazelcastInstance hazelcast;
     final ReplicatingClient client;
-    final RosterClient calls;
     final Acknowledgments acknowledgments;
 
     /** Serves the relay and takes the events. Callers use {@link #workers}, which waits in virtual time. */
@@ -103,8 +101,8 @@ final class SimulatedInstance {
         merges = new SimulatedMerges(world, this);
         SimulatedAdapters adapters = new SimulatedAdapters(world, this);
         hazelcast = adapters.hazelcast();
-        client = adapters.client();
         acknowledgments = adapters.acknowledgments();
+        client = adapters.client(acknowledgments);
         kindClient = new KindClient<>(kind, clock);
         kindClient.open(
                 client,
@@ -115,10 +113,6 @@ final class SimulatedInstance {
                         forwarder(),
                         List.of()));
         store = world.scenario.hasStore() ? new SimulatedStore(world, this) : null;
-        if (store != null) {
-            client.instances().gate().setPermitSource(store);
-        }
-        calls = store == null ? client : new DurableClient(kind.name(), client, acknowledgments);
         watch = new ClusterMonitor(client, clock, TaskUtils.LOG_AND_PROPAGATE_ERROR_HANDLER);
         watching = new SimulatedThread(time, this::after, () -> Math.max(POLL_MILLIS, watch.step()));
         loop = TurnInternals.newLoop(

@@ -38,7 +38,7 @@ final class SimulatedRosterClient implements KindConnection<State> {
     @Override
     public int change(Map<Integer, ? extends RosterCommand<Integer>> sent) {
         commands++;
-        return use(() -> instance.calls.change(sent));
+        return use(() -> instance.client.change(sent));
     }
 
     @Override
@@ -46,7 +46,7 @@ final class SimulatedRosterClient implements KindConnection<State> {
         if (commands > 0) {
             instance.sleep(Math.min(200, 4 << Math.min(8, commands)));
         }
-        return use(() -> instance.calls.query(keys, query));
+        return use(() -> instance.client.query(keys, query));
     }
 
     private <T> T use(Supplier<T> request) {

@@ -1,5 +1,7 @@
 package dev.dispatch.center.cluster;
 
+import dev.dispatch.grid.cluster.PermitSource;
+
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.grid.cluster.Announcements;
@@ -77,7 +79,7 @@ class MemberConfiguration {
     @Bean
     GridMember gridMember(
             NameClaims claims, InstantSource clusterClock, TaskFailures failures, ApplicationEventPublisher events) {
-        return new GridMember(claims, clusterClock, failures, () -> true, events);
+        return new GridMember(claims, clusterClock, failures, () -> PermitSource.ALWAYS, () -> true, events);
     }
 
     @Bean

@@ -46,29 +46,33 @@ public class Gate {
     private final boolean isCallerOnly;
     private final LongSupplier dataMembers;
     private final Supplier<Instance.State> ownState;
+    private final Supplier<PermitSource> permits;
 
-    private volatile PermitSource permits = PermitSource.ALWAYS;
     private volatile BooleanSupplier freezeCheck = () -> false;
     private volatile MergeProgress[] merges = {}; // an array, so that a check allocates no iterator
 
-    /** {@code dataMembers} counts the instances that hold data, so neither drained nor joining ones. */
-    public Gate(int minimumInstances, LongSupplier dataMembers, Supplier<Instance.State> ownState) {
-        this(minimumInstances, dataMembers, ownState, false);
+    /**
+     * Creates the gate of an instance that runs workers.
+     *
+     * @param dataMembers counts the instances that hold data, so neither drained nor joining ones
+     * @param permits must return its final source before the first {@link #subscribe}
+     */
+    public Gate(int minimumInstances, LongSupplier dataMembers, Supplier<Instance.State> ownState, Supplier<PermitSource> permits) {
+        this(minimumInstances, dataMembers, ownState, permits, false);
     }
 
-    Gate(int minimumInstances, LongSupplier dataMembers, Supplier<Instance.State> ownState, boolean isCallerOnly) {
+    Gate(int minimumInstances, LongSupplier dataMembers, Supplier<Instance.State> ownState, Supplier<PermitSource> permits, boolean isCallerOnly) {
+        this.permits = permits;
         this.isCallerOnly = isCallerOnly;
         this.minimumInstances = minimumInstances;
         this.dataMembers = dataMembers;
         this.ownState = ownState;
     }
 
-    /** Sets the source of permits. Must be called before the first {@link #subscribe}. */
-    public void setPermitSource(PermitSource permits) {
-        this.permits = permits;
-    }
-
-    /** Sets the check behind {@link #isSuspended}; see {@link FreezeDetector#watch}. */
+    /**
+     * Sets the check behind {@link #isSuspended}. No constructor can do that, because the {@link FreezeDetector} asks the
+     * other instances through the rosters, and the rosters need this gate.
+     */
     public void setFreezeCheck(BooleanSupplier isSuspended) {
         this.freezeCheck = isSuspended;
     }
@@ -85,7 +89,7 @@ public class Gate {
 
     /** See {@link PermitSource#permit}. */
     public Permit permit() {
-        return permits.permit();
+        return permits.get().permit();
     }
 
     public boolean hasEnoughInstances() {
@@ -176,17 +180,17 @@ public class Gate {
 
     /** See {@link PermitSource#refresh}. */
     public void refresh() {
-        permits.refresh();
+        permits.get().refresh();
     }
 
     /** See {@link PermitSource#pingListed}. */
     public CompletionStage<Boolean> pingListed() {
-        return permits.pingListed();
+        return permits.get().pingListed();
     }
 
     /** See {@link PermitSource#subscribe}. */
     public void subscribe(Runnable listener) {
-        permits.subscribe(listener);
+        permits.get().subscribe(listener);
     }
 
     private boolean isMerging() {

@@ -1,5 +1,7 @@
 package dev.dispatch.grid.cluster;
 
+import java.util.function.Supplier;
+
 import static dev.dispatch.grid.member.RecordCodec.recordType;
 
 import com.hazelcast.config.Config;
@@ -47,6 +49,7 @@ public final class GridMember implements AutoCloseable {
     /**
      * Claims a name for this instance. The member stays a lite member, which holds no data, unless it is the first.
      *
+     * @param permits tells the {@link Gate} whether this instance may act
      * @param isIdle whether no turn runs at this instance; a drain waits for that
      * @param listener gets each {@link InstanceEvent} and announcement. It also gets a {@link StartRefusedException} if
      *     the cluster refuses this instance after its start, and a broken liveness if the member ends by itself
@@ -56,6 +59,7 @@ public final class GridMember implements AutoCloseable {
             NameClaims claims,
             InstantSource clusterClock,
             TaskFailures failures,
+            Supplier<PermitSource> permits,
             BooleanSupplier isIdle,
             ApplicationEventPublisher listener) {
         DispatchProperties properties = claims.properties();
@@ -67,7 +71,7 @@ public final class GridMember implements AutoCloseable {
         this.announcements = new Announcements(hazelcast, this::onAnnouncement);
         LocalInstance self =
                 claims.admit(name -> new LocalInstance(hazelcast, clusterClock, name, announcements::announce));
-        this.instances = new Instances(hazelcast, self, properties, clusterClock, announcements);
+        this.instances = new Instances(hazelcast, self, properties, clusterClock, announcements, permits);
         this.drain = new Drain(hazelcast, instances, claims, isIdle, listener, properties, failures);
         this.handover = new Handover(hazelcast, instances, drain, announcements, properties, failures);
         this.aloneCheck = new AloneCheck(hazelcast, self::name, properties);

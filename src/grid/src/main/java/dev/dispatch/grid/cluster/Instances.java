@@ -1,5 +1,7 @@
 package dev.dispatch.grid.cluster;
 
+import java.util.function.Supplier;
+
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
@@ -51,8 +53,8 @@ public class Instances {
             LocalInstance self,
             DispatchProperties properties,
             InstantSource clusterClock,
-            Announcements announcements) {
-
+            Announcements announcements,
+ Supplier<PermitSource> permits) {
         this.cluster = hazelcast.getCluster();
         this.self = self;
         this.host = HostName.of(cluster.getLocalMember());
@@ -61,7 +63,7 @@ public class Instances {
         this.history = new MemberHistory(cluster);
         this.control = new InstanceControl(hazelcast, this, announcements, minimum);
         this.gate = new Gate(
-                minimum, () -> view().dataMembers(), self::state, MemberConfig.isCallerOnly(cluster.getLocalMember()));
+                minimum, () -> view().dataMembers(), self::state, permits, MemberConfig.isCallerOnly(cluster.getLocalMember()));
     }
 
     /** Called for each status of an instance, also of this one. */

@@ -23,7 +23,8 @@ class GateTests {
 
     private int dataMembers = 2;
     private Instance.State state = Instance.State.ACTIVE;
-    private final Gate gate = new Gate(2, () -> dataMembers, () -> state);
+    private Permit permit = Permit.ALWAYS;
+    private final Gate gate = new Gate(2, () -> dataMembers, () -> state, () -> () -> permit);
 
     @Test
     void shortageRefusesChangesButKeepsThePermitForReadsAndSaves() {
@@ -48,7 +49,7 @@ class GateTests {
 
     @Test
     void deniedPermitClosesTheGateWithItsReason() {
-        gate.setPermitSource(() -> Permit.denied("Cut off"));
+        permit = Permit.denied("Cut off");
 
         assertThat(gate.isOpen()).isFalse();
         assertThat(gate.closedReason()).isEqualTo("Cut off");

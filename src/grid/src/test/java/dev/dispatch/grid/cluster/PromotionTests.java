@@ -65,11 +65,11 @@ class PromotionTests {
                     new NameClaims(hazelcast, password, properties, List.of()),
                     ClusterClock.of(hazelcast, properties),
                     new TaskFailures(Meters.NONE),
-                    () -> true,
+                    () -> this,
+() -> true,
                     event -> {});
             started.add(this);
             grid.acceptAnnouncements();
-            instances().gate().setPermitSource(this);
             grid.join();
         }
 

@@ -1,7 +1,8 @@
 package dev.dispatch.engine.call;
 
+import jakarta.servlet.Filter;
+
 import dev.dispatch.engine.call.watch.WatchPoller;
-import dev.dispatch.engine.cluster.DurableClient;
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.heap.HeapBudget;
@@ -119,7 +120,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
                 kind.settings().awaitStore() || client.properties().store().acknowledge() == Acknowledge.STORED;
         open = new Open(
                 context,
-                store.isPresent() ? new DurableClient(kind.name(), client, context.acknowledgments()) : client,
+                client,
                 new ReplyWaiter(this, client, context.acknowledgments(), workers.clock, CompletableFuture::new),
                 store.map(WorkerStore::outbox)
                         .map(outbox -> new OutboxWriter(outbox, client.rosters(), client.nanoTime()))
@@ -131,10 +132,6 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
                         needsStore),
                 new WatchPoller(kind.name(), workers.watches, client),
                 new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS));
-    }
-
-    public boolean wasOpened() {
-        return open != null;
     }
 
     /** Refuses all further calls with this message, and closes the watches. */

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.cluster;
 
+import dev.dispatch.engine.cluster.protocol.Acknowledgments;
+
 import com.hazelcast.cluster.Member;
 import dev.dispatch.engine.cluster.protocol.DurableCommand;
 import dev.dispatch.engine.model.value.Acknowledgment;
@@ -52,7 +54,8 @@ final class CommandDelivery {
     private record Copy(
             long ticket, long since, long sentAt, Optional<Member> owner, CompletableFuture<Outcome> outcome) {}
 
-    private final DurableClient client;
+    private final ReplicatingClient client;
+    private final Acknowledgments acknowledgments;
     private final int key;
     private final RosterCommand<Integer> command;
     private final long deadline;
@@ -80,8 +83,9 @@ final class CommandDelivery {
 
     private volatile boolean awaitsSave;
 
-    CommandDelivery(DurableClient client, int key, RosterCommand<Integer> command) {
+    CommandDelivery(ReplicatingClient client, Acknowledgments acknowledgments, int key, RosterCommand<Integer> command) {
         this.client = client;
+        this.acknowledgments = acknowledgments;
         this.key = key;
         this.command = command;
         this.deadline = client.instances().clusterTime() + CallTimes.DEADLINE.toMillis();
@@ -105,8 +109,8 @@ final class CommandDelivery {
         }
         copiesThatMayHaveRun++;
         CompletableFuture<Acknowledgment> saved = new CompletableFuture<>();
-        long ticket = client.acknowledgments.expect(saved);
-        DurableCommand call = new DurableCommand(new DurableCommand.Request(
+        long ticket = acknowledgments.expect(saved);
+        DurableCommand copy = new DurableCommand(new DurableCommand.Request(
                 client.kind,
                 command,
                 client.properties().store().acknowledge(),
@@ -116,7 +120,7 @@ final class CommandDelivery {
                 client.instances().process(),
                 ticket));
         CompletionStage<Outcome> outcome =
-                client.rosters().submit(key, call).thenComposeAsync(reply -> confirm(reply, saved), SAME_THREAD);
+                client.rosters().submit(key, copy).thenComposeAsync(reply -> confirm(reply, saved), SAME_THREAD);
         open.add(new Copy(ticket, permit.since(), now, owner, outcome.toCompletableFuture()));
     }
 
@@ -157,7 +161,7 @@ final class CommandDelivery {
     boolean isAcknowledged() throws Failure {
         for (Copy copy : List.copyOf(open)) {
             if (copy.outcome().isDone() && open.remove(copy)) {
-                client.acknowledgments.forget(copy.ticket());
+                acknowledgments.forget(copy.ticket());
                 retryAt = client.nanoTime().getAsLong() + RetryingClient.RETRY_DELAY.toNanos();
                 try {
                     if (accept(copy, copy.outcome().join())) {
@@ -241,7 +245,7 @@ final class CommandDelivery {
 
     /** Gives up the copies without an outcome. */
     void close() {
-        open.forEach(copy -> client.acknowledgments.forget(copy.ticket()));
+        open.forEach(copy -> acknowledgments.forget(copy.ticket()));
         open.clear();
     }
 }

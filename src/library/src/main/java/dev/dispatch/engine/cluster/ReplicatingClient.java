@@ -1,5 +1,11 @@
 package dev.dispatch.engine.cluster;
 
+import dev.dispatch.engine.cluster.protocol.Acknowledgments;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+
 import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
 import dev.dispatch.engine.cluster.protocol.MemoryCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
@@ -23,17 +29,38 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the calls of an application. A call returns when the backups have its change. With a store, calls go through a
- * {@link DurableClient} instead. Thread-safe.
+ * Carries the commands and queries of one kind to the owners of its rosters, and retries them. Thread-safe.
+ *
+ * <p>A change returns when the backups have it. With a store, it also waits for its save, as far as
+ * {@code dispatch.store.acknowledge} asks for that. The default is {@code prefer-stored}, because applications rely on
+ * changes that succeed during an outage. Such a change returns only after all listed instances have answered a ping.
+ * Otherwise a cut-off instance could still reach the database, and go on without the change.
+ *
+ * <p>A long save does not count as an outage. Otherwise changes would return before they are saved.
  */
 public class ReplicatingClient extends RetryingClient {
+
+    final String kind;
+    private final @Nullable Acknowledgments acknowledgments;
+
+    /**
+     * Caches the id of the present load of each roster, which each command must name. An owner corrects an outdated id in
+     * its reply.
+     */
+    final Map<Integer, Long> loads = new ConcurrentHashMap<>();
+
+    /** {@code acknowledgments} reports the saves, and is null without a store. */
     public ReplicatingClient(
+            String kind,
             BatchingRosters rosters,
             Instances instances,
             DispatchProperties properties,
+            @Nullable Acknowledgments acknowledgments,
             LongSupplier nanoTime,
             LongConsumer parkNanos) {
         super(rosters, instances, properties, nanoTime, parkNanos);
+        this.kind = kind;
+        this.acknowledgments = acknowledgments;
     }
 
     @Override
@@ -43,6 +70,9 @@ public class ReplicatingClient extends RetryingClient {
 
     @Override
     public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+        if (acknowledgments != null) {
+            return changeDurably(commands, acknowledgments);
+        }
         return this.<Integer>deliver(commands, MemoryCommand::new, nanoTime().getAsLong(), gate().admitChange())
                 .values()
                 .stream()
@@ -50,10 +80,68 @@ public class ReplicatingClient extends RetryingClient {
                 .sum();
     }
 
+    /** Sends all commands at once, and repeats each one until it is acknowledged, or the time is up. */
+    private int changeDurably(Map<Integer, ? extends RosterCommand<Integer>> commands, Acknowledgments saves) {
+        long start = nanoTime().getAsLong();
+        Permit permit = awaitPermit(start);
+        gate().admitChange();
+        List<CommandDelivery> all = new ArrayList<>();
+        commands.forEach((key, command) -> all.add(new CommandDelivery(this, saves, key, command)));
+        try {
+            all.forEach(delivery -> delivery.sendIfDue(permit));
+            await(all, start);
+            return all.stream().mapToInt(CommandDelivery::answer).sum();
+        } catch (CommandDelivery.Failure e) {
+            throw new WorkersUnavailableException(e.getMessage() + "; " + effect(all), null);
+        } finally {
+            all.forEach(CommandDelivery::close);
+        }
+    }
+
+    private void await(List<CommandDelivery> all, long start) throws CommandDelivery.Failure {
+        List<CommandDelivery> open = new ArrayList<>(all);
+        while (!open.isEmpty()) {
+            open.get(0).awaitBriefly();
+            for (Iterator<CommandDelivery> each = open.iterator(); each.hasNext(); ) {
+                if (each.next().isAcknowledged()) {
+                    each.remove();
+                }
+            }
+            if (!open.isEmpty()) {
+                repeat(open, start);
+            }
+        }
+    }
+
+    private void repeat(List<CommandDelivery> open, long start) throws CommandDelivery.Failure {
+        Permit permit = gate().permit();
+        boolean isLate = nanoTime().getAsLong() - start > CallTimes.TIMEOUT.toNanos();
+        if (permit.isDenied() || isLate) {
+            throw new CommandDelivery.Failure(permit.isGranted() ? open.get(0).waitReason() : permit.reason());
+        }
+        if (Thread.currentThread().isInterrupted()) {
+            throw new CommandDelivery.Failure("Interrupted");
+        }
+        if (permit.isGranted()) {
+            if (!gate().hasEnoughInstances()) {
+                throw new CommandDelivery.Failure(gate().shortage());
+            }
+            open.forEach(delivery -> delivery.sendIfDue(permit));
+        }
+    }
+
+    /** Tells the caller of a failed call what has become of its change. */
+    private static String effect(List<CommandDelivery> all) {
+        if (all.stream().allMatch(CommandDelivery::awaitsSave)) {
+            return "this call has already run in memory and may still be saved, so " + Gate.UNKNOWN;
+        }
+        return all.stream().anyMatch(CommandDelivery::mayHaveRun) ? Gate.UNKNOWN : Gate.REFUSED;
+    }
+
     @Override
     public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
         long start = nanoTime().getAsLong();
-        return query(start, keys, ifCompared(awaitPermit(start, Gate.REFUSED), query));
+        return query(start, keys, ifCompared(awaitPermit(start), query));
     }
 
     private static <R> RosterQuery<R> ifCompared(Permit permit, RosterQuery<R> query) {
@@ -96,11 +184,8 @@ public class ReplicatingClient extends RetryingClient {
         return false;
     }
 
-    /**
-     * Waits until the gate has decided, and returns the granted permit. Otherwise throws an exception whose message
-     * ends with {@code effect}.
-     */
-    Permit awaitPermit(long start, String effect) {
+    /** Waits until the gate has decided. Returns the permit if it is granted, and throws otherwise. */
+    private Permit awaitPermit(long start) {
         while (true) {
             Permit permit = gate().permit();
             boolean isLate = nanoTime().getAsLong() - start > CallTimes.TIMEOUT.toNanos()
@@ -109,7 +194,7 @@ public class ReplicatingClient extends RetryingClient {
                 return permit;
             }
             if (permit.isDenied() || isLate) {
-                throw new WorkersUnavailableException(permit.reason() + "; " + effect, null);
+                throw new WorkersUnavailableException(permit.reason() + "; " + Gate.REFUSED, null);
             }
             parkNanos().accept(RETRY_DELAY.toNanos());
         }

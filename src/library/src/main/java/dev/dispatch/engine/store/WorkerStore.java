@@ -51,12 +51,18 @@ import org.springframework.util.ErrorHandler;
  * The store of an application. It connects the tables, the outbox and the {@link CommitLoop}, which loads and saves the
  * rosters of this instance.
  *
- * <p>The engine calls {@link #open}, {@link #connect}, {@link #serve} and {@link #start} in this order, and at the end
+ * <p>The engine calls {@link #open}, {@link #connect} and {@link #start} in this order, and at the end
  * {@link #stop} and {@link #close}.
  */
 public final class WorkerStore {
 
     private static final Duration PAUSE_TIMEOUT = Duration.ofSeconds(15);
+
+    /** What the store needs of each kind, by its name. The maps may grow while the store runs. */
+    public record Kinds(
+            Map<String, BatchingRosters> rosters,
+            Map<String, ? extends OutboxRelay.Kind> relayed,
+            Map<String, Duration> keepEnded) {}
 
     private final WorkerTable table;
     private final CommitStatus status;
@@ -68,10 +74,7 @@ public final class WorkerStore {
     private final PauseTable pauses;
     private final @Nullable OutboxInserter outbox;
 
-    // By kind
-    private final Map<String, BatchingRosters> rosters = new ConcurrentHashMap<>();
-    private final Map<String, OutboxRelay.Kind> relayed = new ConcurrentHashMap<>();
-    private final Map<String, Duration> keepEnded = new ConcurrentHashMap<>();
+    private volatile Kinds kinds = new Kinds(Map.of(), Map.of(), Map.of());
 
     /** Empty until {@link #connect}, because the cluster starts after the store is opened. */
     private volatile Optional<CommitLoop> loop = Optional.empty();
@@ -163,13 +166,15 @@ public final class WorkerStore {
             Instances cluster,
             Acknowledgments acknowledgments,
             HeapBudget heap,
-            CrashCheck crashes) {
+            CrashCheck crashes,
+ Kinds kinds) {
+ this.kinds = kinds;
         InstantSource clock = InstantSource.system();
         // Each type of store has an outbox, because saves write the follow-ups of turns there
         OutboxRelay relay = new OutboxRelay(
                 new OutboxReader(new OutboxTable(connections.saves()), reader.deadRowScanner(), clock),
                 KeyTable.readerForRelay(connections.saves()),
-                relayed,
+                kinds.relayed(),
                 clock);
         CommitLoop created = new CommitLoop(
                 table,
@@ -189,7 +194,7 @@ public final class WorkerStore {
     }
 
     private void wakeOwners(Set<WorkerId> workers) {
-        rosters.values().stream().findAny().ifPresent(any -> new RelayNotifier(any).wake(workers));
+        kinds.rosters().values().stream().findAny().ifPresent(any -> new RelayNotifier(any).wake(workers));
     }
 
     /** For an isolated test, which must not fence others that have the same kinds in this store. */
@@ -240,19 +245,10 @@ public final class WorkerStore {
         }
     }
 
-    /**
-     * Adds a kind, or updates how long its ended workers are kept. Any thread may call it, also after {@link #start}.
-     */
-    public void serve(String kind, BatchingRosters kindRosters, OutboxRelay.Kind client, Duration retention) {
-        keepEnded.put(kind, retention);
-        relayed.put(kind, client);
-        rosters.put(kind, kindRosters); // last, because the loop finds a kind by its rosters
-    }
-
     /** Begins to load and save workers, and to apply the rows of the outbox. */
     public void start() {
-        table.setKinds(keepEnded);
-        commitLoop().serve(rosters);
+        table.setKinds(kinds.keepEnded());
+        commitLoop().serve(kinds.rosters());
         commitLoop().start();
     }
 
@@ -294,7 +290,7 @@ public final class WorkerStore {
     /** Loads the workers again, as other tests have left them. If changes cannot be saved, all stay in memory. */
     public void resume() {
         if (awaitSaved()) {
-            rosters.values().forEach(kind -> kind.unloadLocal().join());
+            kinds.rosters().values().forEach(kind -> kind.unloadLocal().join());
             commitLoop().awaitLoaded();
         }
         commitLoop().setPaused(false);
@@ -306,7 +302,7 @@ public final class WorkerStore {
         do {
             commitLoop()
                     .awaitLoaded(); // waits for a whole review, so the relay has ended, and queued changes are saved
-            if (rosters.values().stream().mapToLong(WorkerStore::queueUnsaved).sum() == 0) {
+            if (kinds.rosters().values().stream().mapToLong(WorkerStore::queueUnsaved).sum() == 0) {
                 return true;
             }
         } while (status.failure() == null && System.nanoTime() - start < PAUSE_TIMEOUT.toNanos());

@@ -190,7 +190,7 @@ public final class TurnLoop<S> {
      * @param rate null if the kind has none
      * @param keys null without a store
      */
-    TurnLoop(
+    public TurnLoop(
             WorkerKind<S> kind,
             ReplicatingClient client,
             @Nullable Committer committer,
@@ -569,7 +569,7 @@ public final class TurnLoop<S> {
     // Changes of the cluster
 
     /** Wakes the loop, because the members, the gate or the owners of rosters may have changed. */
-    void noticeChange() {
+    public void noticeChange() {
         links.invalidate();
         thread.wake();
     }
@@ -657,7 +657,7 @@ public final class TurnLoop<S> {
 
     // Start and stop, in their order
 
-    void start() {
+    public void start() {
         thread.start();
     }
 
@@ -678,7 +678,7 @@ public final class TurnLoop<S> {
     }
 
     /** Begins to take all turns, when the application is ready. Also follows the restart of a test's context. */
-    void takeTurns() {
+    public void takeTurns() {
         thread.execute(() -> {
             if (!phase.isEnding()) { // an aborted start is final, even if the application then gets ready
                 phase = Phase.RUNNING;
@@ -746,7 +746,7 @@ public final class TurnLoop<S> {
         return isIdle;
     }
 
-    void stop() {
+    public void stop() {
         thread.stop();
     }
 

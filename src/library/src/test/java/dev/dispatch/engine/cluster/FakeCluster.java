@@ -73,8 +73,7 @@ public final class FakeCluster {
 
     public FakeCluster() {
         when(instances.self()).thenReturn(mock());
-        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE);
-        gate.setPermitSource(new PermitSource() {
+        PermitSource permits = new PermitSource() {
             @Override
             public Permit permit() {
                 return permit;
@@ -84,7 +83,8 @@ public final class FakeCluster {
             public CompletionStage<Boolean> pingListed() {
                 return CompletableFuture.completedFuture(othersAnswerPings);
             }
-        });
+        };
+        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> permits);
         when(instances.gate()).thenReturn(gate);
         when(instances.process()).thenReturn(PROCESS);
 

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.lifecycle;
 
+import dev.dispatch.grid.cluster.PermitSource;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
@@ -29,7 +31,7 @@ class MinimumInstancesLogTests {
     @Test
     void coldStartIsNoShortageButADrainedClusterIs(CapturedOutput output) {
         Instances instances = mock(Instances.class, RETURNS_DEEP_STUBS);
-        when(instances.gate()).thenReturn(new Gate(1, () -> 0, () -> state));
+        when(instances.gate()).thenReturn(new Gate(1, () -> 0, () -> state, () -> PermitSource.ALWAYS));
         when(instances.self().state()).then(call -> state);
         MinimumInstancesLog log = new MinimumInstancesLog(instances);
 

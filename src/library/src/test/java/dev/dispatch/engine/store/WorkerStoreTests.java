@@ -1,5 +1,7 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.grid.cluster.PermitSource;
+
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -162,20 +164,27 @@ class WorkerStoreTests {
     private static Instances instances() {
         Instances instances = mock(Instances.class, withSettings().stubOnly());
         when(instances.process()).thenReturn(HERE);
-        when(instances.gate()).thenReturn(new Gate(1, () -> 1, () -> Instance.State.ACTIVE));
+        when(instances.gate()).thenReturn(new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> PermitSource.ALWAYS));
         return instances;
     }
 
     private void start() {
         HazelcastInstance member = mock();
         when(member.getUserContext()).thenReturn(new ConcurrentHashMap<>());
+        Map<String, BatchingRosters> kinds = kinds();
+        Map<String, OutboxRelay.Kind> relayed = new HashMap<>();
+        Map<String, Duration> keepEnded = new HashMap<>();
+        for (String kind : kinds.keySet()) {
+            relayed.put(kind, mock());
+            keepEnded.put(kind, Duration.ZERO);
+        }
         store.connect(
                 member,
                 instances(),
                 new Acknowledgments(HERE, (caller, all) -> {}),
                 FakeCluster.unlimitedHeap(),
-                CrashCheck.NONE);
-        kinds().forEach((kind, rosters) -> store.serve(kind, rosters, mock(OutboxRelay.Kind.class), Duration.ZERO));
+                CrashCheck.NONE,
+                new WorkerStore.Kinds(kinds, relayed, keepEnded));
         store.start();
     }
 

@@ -138,8 +138,7 @@ final class LoopFixture {
     }
 
     TurnLoop<String> start() {
-        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE);
-        gate.setPermitSource(() -> permit);
+        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> () -> permit);
         when(client.gate()).thenReturn(gate);
         when(client.nanoTime()).thenReturn(() -> TimeUnit.MILLISECONDS.toNanos(now - clockStep));
         when(client.instances().clusterTime()).then(call -> now - clockStep);

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.turn;
 
+import org.apache.catalina.connector.Request;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -104,8 +106,7 @@ class TurnLoopTests {
 
     /** A loop with one roster. Its turns run in the test's thread, which an error does not end. */
     private TurnLoop<String> loop(CompletionStage<Map<Integer, SweepReport>> sweep) {
-        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE);
-        gate.setPermitSource(() -> permit);
+        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> () -> permit);
         gate.setFreezeCheck(() -> isSuspended);
         when(client.gate()).thenReturn(gate);
         when(client.nanoTime()).thenReturn(() -> TimeUnit.MILLISECONDS.toNanos(now.toEpochMilli()));

@@ -1,5 +1,7 @@
 package dev.dispatch.center.superhero.registry;
 
+import dev.dispatch.grid.cluster.PermitSource;
+
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.withSettings;
 
@@ -58,7 +60,7 @@ public final class SimulatedRegistry {
             TurnRules rules,
             DispatchProperties properties) {
         LocalInstance self = stub(LocalInstance.class, Map.of("id", id, "name", () -> ""));
-        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE);
+        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> PermitSource.ALWAYS);
         gate.closeDuring(stub(
                 Gate.MergeProgress.class, Map.of("started", merges::getAsInt, "inProgress", merging::getAsBoolean)));
         centers = stub(Instances.class, Map.of("self", () -> self, "gate", () -> gate));

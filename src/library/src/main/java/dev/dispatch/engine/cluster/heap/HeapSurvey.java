@@ -23,16 +23,16 @@ import java.util.function.Supplier;
 /**
  * Asks all rosters for their sizes, and finds the instances that hold them. Never blocks.
  *
- * @param kinds the rosters of each kind, by its name
+ * @param kinds the rosters of each kind, by its name; read at each measurement
  * @param inTurns see {@link HeapUsage.Heap#inTurns}; only that of this instance is known
  */
 public record HeapSurvey(
-        Instances instances, Supplier<Map<String, BatchingRosters>> kinds, int replicas, LongSupplier inTurns) {
+        Instances instances, Map<String, BatchingRosters> kinds, int replicas, LongSupplier inTurns) {
     public CompletableFuture<HeapUsage> measure() {
         long pending = inTurns.getAsLong(); // first, because these changes are on their way into the rosters
         Map<RosterId, RosterBytes> rosters = new ConcurrentHashMap<>();
         List<CompletableFuture<?>> answers = new ArrayList<>();
-        kinds.get()
+        kinds
                 .forEach((kind, all) -> answers.add(all.submit(all.all(), new SaveCommand.MeasureHeap())
                         .thenAcceptAsync(
                                 sizes -> sizes.forEach((key, bytes) -> rosters.put(new RosterId(kind, key), bytes)),
@@ -44,7 +44,7 @@ public record HeapSurvey(
     }
 
     private List<HeapUsage.Heap> heaps(long pending) {
-        BatchingRosters any = kinds.get().values().iterator().next(); // all kinds share the same partitions
+        BatchingRosters any = kinds.values().iterator().next(); // all kinds share the same partitions
         Map<UUID, Set<Integer>> keys = new HashMap<>();
         for (int key : any.all()) {
             any.holders(key, replicas)

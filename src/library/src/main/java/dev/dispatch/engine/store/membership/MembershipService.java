@@ -1,5 +1,7 @@
 package dev.dispatch.engine.store.membership;
 
+import dev.dispatch.grid.cluster.Permit;
+
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.KindPauses;
@@ -117,7 +119,7 @@ public final class MembershipService {
      *
      * @throws StartRefusedException if the members have another store
      */
-    public PermitSource start(HazelcastInstance hazelcast) {
+    public void start(HazelcastInstance hazelcast) {
         MemberReset reset = new MemberReset(hazelcast);
         HazelcastMember member = new HazelcastMember(hazelcast, resetsAllowed.thenApply(allowed -> reset));
         wait.retry(new SameStoreCheck(member, heartbeat, directory)::tryToVerify);
@@ -132,7 +134,12 @@ public final class MembershipService {
         updater = new MemberListUpdater(heartbeat, started, member, settings.minimumInstances(), System::nanoTime);
         member.onViewChange(permitLoop::wake);
         permitLoop.start();
-        return started;
+    }
+
+    /** Tells whether this instance may act. The permit is pending until {@link #start}. */
+    public PermitSource permits() {
+        PermitSource started = permits;
+        return started != null ? started : () -> Permit.PENDING;
     }
 
     /**

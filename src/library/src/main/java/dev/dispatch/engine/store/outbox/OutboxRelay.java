@@ -110,7 +110,7 @@ public final class OutboxRelay {
 
     private final PageReader pages;
     private final KeyReader keys;
-    private final Map<String, Kind> kinds;
+    private final Map<String, ? extends Kind> kinds;
     private final InstantSource clock;
     private final RowChecker checker = new RowChecker();
     private final WorkerBackoff backoff = new WorkerBackoff();
@@ -127,7 +127,7 @@ public final class OutboxRelay {
     private volatile long stuckAt;
 
     /** {@code kinds} may grow later. */
-    public OutboxRelay(PageReader pages, KeyReader keys, Map<String, Kind> kinds, InstantSource clock) {
+    public OutboxRelay(PageReader pages, KeyReader keys, Map<String, ? extends Kind> kinds, InstantSource clock) {
         this.pages = pages;
         this.keys = keys;
         this.kinds = kinds;

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.call.watch;
 
+import dev.dispatch.grid.cluster.PermitSource;
+
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -56,7 +58,7 @@ class WatchPollerTests {
 
     private final String kind = UUID.randomUUID().toString();
     private final ReplicatingClient client = mock();
-    private final Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE);
+    private final Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> PermitSource.ALWAYS);
     private final Watches watches = new Watches(kind, client, () -> this.poller.start());
     private final WatchPoller poller = new WatchPoller(kind, watches, client);
     private final Map<String, Integer> sizes = new ConcurrentHashMap<>();

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.cluster;
 
+import dev.dispatch.engine.cluster.protocol.Acknowledgments;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.ArgumentMatchers.any;
@@ -39,12 +41,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a call returns or fails, and what it says then. The tests play the part of the commit loop. */
-class DurableClientTests {
+class ReplicatingClientTests {
 
     private final FakeCluster cluster = new FakeCluster();
     private @Nullable String outage;
 
-    DurableClientTests() {
+    ReplicatingClientTests() {
         Committer committer = mock();
         when(committer.instances()).thenReturn(cluster.instances);
         when(committer.outage()).then(call -> outage);
@@ -130,7 +132,7 @@ class DurableClientTests {
                 .when(cluster.rosters)
                 .submit(anyInt(), any());
 
-        assertThatThrownBy(() -> client("memory").lookUp("Ada"))
+        assertThatThrownBy(() -> client("memory", null).lookUp("Ada"))
                 .isInstanceOf(WorkersUnavailableException.class)
                 .hasMessageContaining("did not answer in time");
     }
@@ -147,7 +149,7 @@ class DurableClientTests {
 
         int answer = hasStore
                 ? call("stored", update(read))
-                : client("memory").change(Map.of(FakeCluster.ROSTER.key(), update(read)));
+                : client("memory", null).change(Map.of(FakeCluster.ROSTER.key(), update(read)));
 
         assertThat(answer).isEqualTo(CommandHandler.UpdateResult.OUTDATED.ordinal());
         @SuppressWarnings("unchecked") // all operations are on rosters
@@ -195,18 +197,18 @@ class DurableClientTests {
     }
 
     private CompletableFuture<Roster.Slice> findOnce() {
-        return client("memory").queryOnce(FakeCluster.ROSTER.key(), new RosterQuery.FindWorkers(List.of("Ada")));
+        return client("memory", null).queryOnce(FakeCluster.ROSTER.key(), new RosterQuery.FindWorkers(List.of("Ada")));
     }
 
     private int call(String acknowledge, RosterCommand<Integer> command) {
-        return new DurableClient(FakeCluster.ROSTER.kind(), client(acknowledge), cluster.acknowledgments)
+        return client(acknowledge, cluster.acknowledgments)
                 .change(Map.of(FakeCluster.ROSTER.key(), command));
     }
 
-    private ReplicatingClient client(String acknowledge) {
+    private ReplicatingClient client(String acknowledge, @Nullable Acknowledgments saves) {
         DispatchProperties properties =
                 TestSettings.of("dispatch.store.acknowledge=" + acknowledge, "dispatch.store.file=unused");
-        return new ReplicatingClient(cluster.rosters, cluster.instances, properties, cluster::nanos, cluster::park);
+        return new ReplicatingClient(FakeCluster.ROSTER.kind(), cluster.rosters, cluster.instances, properties, saves, cluster::nanos, cluster::park);
     }
 
     private void assertFails(String acknowledge, String message) {
