@@ -114,7 +114,7 @@ final class OutageDetector implements WaitListener {
         hasWarned = false;
     }
 
-    /** See {@link CommitStatus#outage}. */
+    /** Says why the store is away, and what that means for calls; null while it answers. */
     @Nullable
     String outage() {
         String failure = failureMessage;

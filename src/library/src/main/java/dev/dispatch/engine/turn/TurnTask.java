@@ -43,7 +43,7 @@ sealed interface TurnTask<S> permits ScheduledTask, MessageTask {
         return identity();
     }
 
-    /** See {@link Turn#dueAt}. */
+    /** The time that the worker sees as {@link Turn#dueAt}. */
     long dueAt();
 
     /** The time from which this attempt counts as late. */

@@ -117,7 +117,7 @@ final class MessageTable {
                 roster.key()));
     }
 
-    /** See {@link StoreReader#searchDeadLetters}. */
+    /** By roster, the ids of the dead letters whose JSON contains a text in any case. */
     static Map<Integer, Set<UUID>> searchDeadLetters(Database database, String kind, String text) {
         List<Object> values = new ArrayList<>(List.of(kind, LOST_BODY));
         String select =
@@ -133,7 +133,7 @@ final class MessageTable {
         });
     }
 
-    /** See {@link StoreReader#findBodies}. */
+    /** The bodies of those messages that the table has. */
     static Map<UUID, byte[]> findBodies(Database database, List<UUID> ids) {
         return database.query(jdbc -> {
             Map<UUID, byte[]> bodies = new HashMap<>();

@@ -38,7 +38,7 @@ public final class OutboxWriter {
         return true;
     }
 
-    /** See {@link OutboxInserter#addBehindOthers}. */
+    /** Like {@link OutboxInserter#addBehindOthers}, and wakes the owner if it has written the row. */
     public boolean addBehindOthers(OutboxRow row) {
         boolean isAdded = outbox.addBehindOthers(row);
         if (isAdded) {
