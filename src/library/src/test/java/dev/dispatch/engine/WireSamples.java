@@ -117,7 +117,7 @@ final class WireSamples {
     /** The hashes that one instance computes and another one compares. */
     private static Map<String, String> rosterSamples() {
         WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
-        roster.calls().enlist(new UUID(0, 1), NewWorkers.of(WORKERS), NOW);
+        roster.commands().enlist(new UUID(0, 1), NewWorkers.of(WORKERS), NOW);
         Message message = new Message(new UUID(2, 3), "Max", "type", STATE, "key", NOW, null, null);
         roster.mail().send(message, null, KeyCheck.NONE, 1, NOW);
         long revision = roster.extras().entries()[0].revision();
@@ -125,7 +125,7 @@ final class WireSamples {
         Mark mark = Objects.requireNonNull(roster.extras().saves()).mark();
 
         WorkerRoster inMemory = new WorkerRoster();
-        inMemory.calls().enlist(new UUID(0, 1), NewWorkers.of(WORKERS), NOW);
+        inMemory.commands().enlist(new UUID(0, 1), NewWorkers.of(WORKERS), NOW);
         inMemory.terminate(new UUID(0, 2), WorkerSelection.named(List.of("Zoë")), NOW + 1);
         return Map.of(
                 "revision", "" + revision,

@@ -53,7 +53,7 @@ final class MessageCensus {
             if (roster != null) {
                 MailSnapshot mail = roster.extras().mail();
                 census.add(replica.journal);
-                roster.mail().outcomes().unchecked().forEach(message -> census.unchecked.add(message.id()));
+                roster.mail().unchecked().forEach(message -> census.unchecked.add(message.id()));
                 mail.messages().forEach(census::add);
                 mail.followUps().forEach(followUp -> census.add(followUp.row()));
             }

@@ -112,18 +112,6 @@ public final class RosterMail {
         this.turnLoop = turnLoop;
     }
 
-    public RosterMail intake() {
-        return this;
-    }
-
-    public RosterMail repeats() {
-        return this;
-    }
-
-    public RosterMail outcomes() {
-        return this;
-    }
-
     // A message arrives
 
     /**

@@ -121,7 +121,7 @@ public final class WorkerRoster extends Roster {
     @Override
     protected void onCommand(long now) {}
 
-    public CommandHandler calls() {
+    public CommandHandler commands() {
         return commands;
     }
 

@@ -263,7 +263,7 @@ class MailboxTests {
     @Test
     void enlistedWorkerTakesOverTheMailboxOfAFinishedOne() {
         finishBefore("repeat");
-        roster.calls().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ADA)), now);
+        roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ADA)), now);
         assertThat(roster.mail().awaitingSuccessor()).isEmpty();
         end(begin(), Outcome.DUPLICATE);
 
@@ -283,9 +283,9 @@ class MailboxTests {
     @Test
     void messageWaitsOnlyForItsOwnSave() {
         useStore();
-        roster.calls().runAwaited(() -> send("a"));
+        roster.commands().runAwaited(() -> send("a"));
         RosterCheckpoint first = checkpoint();
-        roster.calls().runAwaited(() -> send("b"));
+        roster.commands().runAwaited(() -> send("b"));
         assertThat(exchange(1)).isEmpty();
 
         commit(first);
@@ -363,7 +363,7 @@ class MailboxTests {
         send("a");
         now += 5_000;
 
-        roster.calls().update(UUID.randomUUID(), "Ada", enlistedAt, -1, new byte[0], false, NEVER, now);
+        roster.commands().update(UUID.randomUUID(), "Ada", enlistedAt, -1, new byte[0], false, NEVER, now);
 
         assertThat(exchange(1)).hasSize(1);
     }
@@ -422,7 +422,7 @@ class MailboxTests {
                         KeyCheck.NONE,
                         10,
                         ahead);
-        roster.calls().update(UUID.randomUUID(), "Ada", ahead, -1, new byte[0], false, NEVER, ahead);
+        roster.commands().update(UUID.randomUUID(), "Ada", ahead, -1, new byte[0], false, NEVER, ahead);
 
         assertThat(exchange(1)).isEmpty();
         now += 1_000;
@@ -488,7 +488,7 @@ class MailboxTests {
         now += 2 * HOURS;
         roster.setTime(now, 0);
         send("a");
-        roster.calls().update(UUID.randomUUID(), "Ada", now, -1, new byte[0], false, NEVER, now);
+        roster.commands().update(UUID.randomUUID(), "Ada", now, -1, new byte[0], false, NEVER, now);
         roster.setTime(now + step, 0);
         now -= 2 * HOURS;
 
@@ -503,7 +503,7 @@ class MailboxTests {
     void runDuringAMessageMakesTheTurnDue() {
         send("a");
         WorkerEntry running = begin();
-        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching(""), CommandHandler.Control.RUN, now);
+        roster.commands().control(UUID.randomUUID(), WorkerSelection.matching(""), CommandHandler.Control.RUN, now);
         end(running, Outcome.COMPLETED);
 
         assertThat(begin().isReceiving()).isFalse();
@@ -515,7 +515,7 @@ class MailboxTests {
         send("a");
         WorkerEntry running = begin();
         if (enlists) {
-            roster.calls().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ADA)), now);
+            roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ADA)), now);
         }
 
         end(running, Outcome.DUPLICATE);

@@ -76,9 +76,9 @@ class RosterCountTests {
         WorkerSelection selection =
                 random.nextInt(30) == 0 ? WorkerSelection.matching("") : WorkerSelection.named(List.of(name));
         switch (random.nextInt(16)) {
-            case 0, 1 -> roster.calls().enlist(id, NewWorkers.of(List.of(worker)), now);
+            case 0, 1 -> roster.commands().enlist(id, NewWorkers.of(List.of(worker)), now);
             case 2 -> roster.terminate(id, selection, now);
-            case 3, 4 -> roster.calls().control(id, selection, oneOf(List.of(Control.values())), now);
+            case 3, 4 -> roster.commands().control(id, selection, oneOf(List.of(Control.values())), now);
             case 5, 6, 7 -> roster.mail().send(message(id, name), worker, KeyCheck.NONE, 5, now);
             case 8 ->
                 roster.mailOperations()

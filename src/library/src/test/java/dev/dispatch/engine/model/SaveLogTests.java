@@ -25,7 +25,7 @@ class SaveLogTests {
     private final WorkerRoster owner = WorkerRoster.stored(new Mark(7, 7), 1);
 
     private static void enlist(WorkerRoster roster, String... names) {
-        roster.calls()
+        roster.commands()
                 .enlist(
                         UUID.randomUUID(),
                         NewWorkers.of(Stream.of(names)

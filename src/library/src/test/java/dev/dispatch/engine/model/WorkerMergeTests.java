@@ -24,7 +24,7 @@ class WorkerMergeTests {
 
     private static WorkerRoster withAda() {
         WorkerRoster roster = new WorkerRoster();
-        roster.calls()
+        roster.commands()
                 .enlist(
                         new UUID(0, 1),
                         NewWorkers.of(List.of(new NewWorker("Ada", new byte[] {1}, Deadline.planned(NOW, 1)))),
@@ -35,7 +35,7 @@ class WorkerMergeTests {
     @Test
     void orderOfAMergeIsIrrelevantAtEqualVersions() {
         WorkerRoster held = withAda();
-        held.calls()
+        held.commands()
                 .update(
                         new UUID(0, 2),
                         "Ada",
@@ -75,7 +75,7 @@ class WorkerMergeTests {
     private static void enlist(WorkerRoster roster, Stream<String> names, long now) {
         List<NewWorker> workers = names.map(name -> new NewWorker(name, new byte[] {1}, Deadline.planned(now, 1)))
                 .toList();
-        roster.calls().enlist(UUID.randomUUID(), NewWorkers.of(workers), now);
+        roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(workers), now);
     }
 
     private static Stream<String> names(String prefix, int count) {

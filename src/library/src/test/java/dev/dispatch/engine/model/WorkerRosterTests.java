@@ -88,7 +88,7 @@ class WorkerRosterTests {
         List<NewWorker> workers = Arrays.stream(names)
                 .map(name -> new NewWorker(name, state("new"), due(now)))
                 .toList();
-        assertThat(roster.calls().enlist(UUID.randomUUID(), NewWorkers.of(workers), now))
+        assertThat(roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(workers), now))
                 .isEqualTo(names.length);
     }
 
@@ -156,7 +156,7 @@ class WorkerRosterTests {
     }
 
     private void enlistTraced(String name, String trace) {
-        roster.calls()
+        roster.commands()
                 .enlist(
                         UUID.randomUUID(),
                         NewWorkers.of(List.of(new NewWorker(name, state("new"), due(now), trace))),
@@ -164,7 +164,7 @@ class WorkerRosterTests {
     }
 
     private void enlistDueAt(String name, long at) {
-        roster.calls()
+        roster.commands()
                 .enlist(UUID.randomUUID(), NewWorkers.of(List.of(new NewWorker(name, state("new"), due(at)))), now);
     }
 
@@ -226,10 +226,10 @@ class WorkerRosterTests {
         List<Activity.Minute> before =
                 RosterOverview.minutes(List.of(roster.overview(now)), now).subList(0, 59);
 
-        roster.calls()
+        roster.commands()
                 .control(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), CommandHandler.Control.RUN, now);
         roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), now);
-        roster.calls()
+        roster.commands()
                 .update(UUID.randomUUID(), "Cid", 1_000, entry("Cid").revision(), state("x"), false, due(now), now);
 
         assertThat(roster.overview(now).overdue()).isZero();
@@ -266,7 +266,7 @@ class WorkerRosterTests {
         enlistDueAt("Bob", 6_000);
         enlistDueAt("Cyd", 4_000);
         enlistDueAt("Dan", 4_000);
-        roster.calls()
+        roster.commands()
                 .control(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), CommandHandler.Control.RUN, now);
 
         assertThat(heard).containsExactly(6_000L, 4_000L, now);
@@ -312,7 +312,7 @@ class WorkerRosterTests {
         enlist("Ada");
         long enlistedAt = now;
         for (; now <= enlistedAt + 2_100; now += 100) {
-            roster.calls().update(UUID.randomUUID(), "Ada", enlistedAt, -1, state("late"), false, due(now), now);
+            roster.commands().update(UUID.randomUUID(), "Ada", enlistedAt, -1, state("late"), false, due(now), now);
         }
 
         assertThat(exchange(GOTHAM, 10, List.of()).due()).hasSize(1);
@@ -487,7 +487,7 @@ class WorkerRosterTests {
         assertThat(Objects.requireNonNull(entry("Killer").failure()).message())
                 .isEqualTo("Paused, as an instance ended or ran out of memory during this turn, 3 times in a row");
 
-        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching(""), Control.RESUME, now);
+        roster.commands().control(UUID.randomUUID(), WorkerSelection.matching(""), Control.RESUME, now);
         begin(GOTHAM);
     }
 
@@ -514,7 +514,7 @@ class WorkerRosterTests {
         long token = begin(GOTHAM);
         UUID command = UUID.randomUUID();
         WorkerRoster tasks = roster;
-        assertThat(tasks.calls()
+        assertThat(tasks.commands()
                         .update(
                                 UUID.randomUUID(),
                                 "Ada",
@@ -530,11 +530,11 @@ class WorkerRosterTests {
                         .due())
                 .as("the update has a second")
                 .isEmpty();
-        assertThat(tasks.calls().update(command, "Ada", 1_000, before, state("updated"), false, due(now), now))
+        assertThat(tasks.commands().update(command, "Ada", 1_000, before, state("updated"), false, due(now), now))
                 .isEqualTo(UpdateResult.OUTDATED);
         long version = entry("Ada").revision();
         for (int repeated = 0; repeated < 2; repeated++) {
-            assertThat(tasks.calls().update(command, "Ada", 1_000, version, state("updated"), false, due(now), now))
+            assertThat(tasks.commands().update(command, "Ada", 1_000, version, state("updated"), false, due(now), now))
                     .isEqualTo(UpdateResult.MADE);
         }
         assertThat(stateOf("Ada")).isEqualTo("updated");
@@ -548,7 +548,7 @@ class WorkerRosterTests {
         UUID command = UUID.randomUUID();
         long revision = entry("Ada").revision();
         Function<UUID, UpdateResult> update =
-                id -> roster.calls().update(id, "Ada", 1_000, revision, state("updated"), false, due(now), now);
+                id -> roster.commands().update(id, "Ada", 1_000, revision, state("updated"), false, due(now), now);
         assertThat(update.apply(command)).isEqualTo(UpdateResult.BUSY);
 
         exchange(GOTHAM, 0, List.of());
@@ -562,7 +562,7 @@ class WorkerRosterTests {
         enlist("Ada");
         long ofOtherSide =
                 new WorkerEntry(state("other"), due(now), entry("Ada").version()).revision();
-        assertThat(roster.calls()
+        assertThat(roster.commands()
                         .update(UUID.randomUUID(), "Ada", 1_000, ofOtherSide, state("updated"), false, due(now), now))
                 .isEqualTo(UpdateResult.OUTDATED);
     }
@@ -571,7 +571,7 @@ class WorkerRosterTests {
     void turnThatIsWantedDuringAnotherFollowsAtOnce() {
         enlist("Ada");
         long token = begin(GOTHAM);
-        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching("ada"), Control.RUN, now);
+        roster.commands().control(UUID.randomUUID(), WorkerSelection.matching("ada"), Control.RUN, now);
         assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", Roster.NEVER)))
                         .due())
                 .hasSize(1);
@@ -615,7 +615,7 @@ class WorkerRosterTests {
     }
 
     private void update(String name, String state) {
-        assertThat(roster.calls()
+        assertThat(roster.commands()
                         .update(
                                 UUID.randomUUID(),
                                 name,
@@ -654,7 +654,7 @@ class WorkerRosterTests {
     }
 
     private void awaited(Runnable call) {
-        roster.calls().runAwaited(() -> {
+        roster.commands().runAwaited(() -> {
             call.run();
             return 0;
         });
@@ -693,7 +693,7 @@ class WorkerRosterTests {
         assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
         save();
 
-        assertThat(roster.calls()
+        assertThat(roster.commands()
                         .update(
                                 UUID.randomUUID(),
                                 "Ada",
@@ -831,7 +831,7 @@ class WorkerRosterTests {
     }
 
     private void steer(Control steering) {
-        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching(""), steering, now);
+        roster.commands().control(UUID.randomUUID(), WorkerSelection.matching(""), steering, now);
     }
 
     private void crashTwice() {

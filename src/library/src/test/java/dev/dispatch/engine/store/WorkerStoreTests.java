@@ -288,7 +288,7 @@ class WorkerStoreTests {
         List<NewWorker> workers = IntStream.range(0, count)
                 .mapToObj(place -> new NewWorker(prefix + place, new byte[] {'1'}, Deadline.chosen(0, 1)))
                 .toList();
-        roster(id).calls().enlist(UUID.randomUUID(), NewWorkers.of(workers), LONG_AGO);
+        roster(id).commands().enlist(UUID.randomUUID(), NewWorkers.of(workers), LONG_AGO);
     }
 
     private void terminate(RosterId id, String search) {

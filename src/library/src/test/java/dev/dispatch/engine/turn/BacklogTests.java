@@ -125,7 +125,7 @@ class BacklogTests {
     }
 
     private void control(CommandHandler.Control action) {
-        loop.roster.calls().control(UUID.randomUUID(), WorkerSelection.matching("Bob"), action, loop.now);
+        loop.roster.commands().control(UUID.randomUUID(), WorkerSelection.matching("Bob"), action, loop.now);
     }
 
     @Test

@@ -64,7 +64,7 @@ class LateAnswerTests {
     @Test
     void turnOfALateAnswerDoesNotBeginAfterAPause() {
         loop.roster
-                .calls()
+                .commands()
                 .control(UUID.randomUUID(), WorkerSelection.matching("Ada"), CommandHandler.Control.PAUSE, loop.now);
         loop.settle();
 

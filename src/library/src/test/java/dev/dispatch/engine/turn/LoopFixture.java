@@ -208,7 +208,7 @@ final class LoopFixture {
     }
 
     void enlist(WorkerRoster target, String name) {
-        target.calls()
+        target.commands()
                 .enlist(
                         UUID.randomUUID(),
                         NewWorkers.of(List.of(Objects.requireNonNull(kind().initialWorker(name, now)))),
@@ -232,7 +232,7 @@ final class LoopFixture {
     }
 
     void send(Message message) {
-        roster.mail().intake().send(message, kind().initialWorker(message.name(), now), KeyCheck.NONE, 1_000, now);
+        roster.mail().send(message, kind().initialWorker(message.name(), now), KeyCheck.NONE, 1_000, now);
     }
 
     WorkerSnapshot ada() {

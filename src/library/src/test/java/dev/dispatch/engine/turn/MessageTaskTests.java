@@ -148,7 +148,7 @@ class MessageTaskTests {
     void messageWaitsWhileThisVersionCannotReadTheState(CapturedOutput output) {
         loop.settings.put("max-attempts", "1");
         NewWorker ada = new NewWorker("Ada", "{}".getBytes(UTF_8), WorkerEntry.Deadline.planned(Roster.NEVER, 1));
-        loop.roster.calls().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ada)), loop.now);
+        loop.roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ada)), loop.now);
         loop.send("a");
         loop.start();
         loop.pass(5_000);

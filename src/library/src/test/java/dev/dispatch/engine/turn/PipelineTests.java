@@ -93,7 +93,7 @@ class PipelineTests {
     }
 
     private void control(CommandHandler.Control action) {
-        loop.roster.calls().control(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), action, loop.now);
+        loop.roster.commands().control(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), action, loop.now);
     }
 
     @Test
@@ -270,7 +270,7 @@ class PipelineTests {
         WorkerEntry entry = WorkerEntry.of(loop.ada());
 
         assertThat(loop.roster
-                        .calls()
+                        .commands()
                         .update(
                                 UUID.randomUUID(),
                                 "Ada",

@@ -71,7 +71,7 @@ class PromptTurnsTests {
     void jobOfAWaitingCallerBeginsWithItsSave() {
         for (int job = 1; job <= JOBS; job++) {
             String name = "Job " + job;
-            loop.roster.calls().runAwaited(() -> {
+            loop.roster.commands().runAwaited(() -> {
                 loop.enlist(name);
                 return 1;
             });
@@ -116,7 +116,7 @@ class PromptTurnsTests {
         for (int turns = 2; turns <= 5; turns++) {
             loop.pass(310);
             loop.roster
-                    .calls()
+                    .commands()
                     .control(UUID.randomUUID(), WorkerSelection.matching("Ada"), CommandHandler.Control.RUN, loop.now);
             loop.settle();
             assertThat(jobs).hasSize(turns);

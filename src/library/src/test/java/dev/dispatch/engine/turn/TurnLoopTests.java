@@ -150,7 +150,7 @@ class TurnLoopTests {
         List<NewWorker> due = IntStream.range(0, workers)
                 .mapToObj(number -> new NewWorker("Site " + number, "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1)))
                 .toList();
-        roster.calls().enlist(UUID.randomUUID(), NewWorkers.of(due), 0);
+        roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(due), 0);
         when(client.instances().self().id()).thenReturn(PROCESS);
         when(client.rosters().exchange(eq(7), any(), any()))
                 .then(call ->
@@ -206,7 +206,7 @@ class TurnLoopTests {
         loop.simulate(() -> isWoken.set(true));
 
         NewWorker due = new NewWorker("Site", "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1));
-        roster.calls().enlist(UUID.randomUUID(), NewWorkers.of(List.of(due)), 0);
+        roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(due)), 0);
         while (isWoken.getAndSet(false)) {
             loop.step();
         }
@@ -474,7 +474,7 @@ class TurnLoopTests {
                 .when(rosters)
                 .exchange(eq(7), any(), any());
 
-        roster.calls().control(UUID.randomUUID(), WorkerSelection.matching("Site 0"), CommandHandler.Control.PAUSE, 1);
+        roster.commands().control(UUID.randomUUID(), WorkerSelection.matching("Site 0"), CommandHandler.Control.PAUSE, 1);
         roster.terminate(UUID.randomUUID(), WorkerSelection.matching("Site 1"), 1);
         if (!stays) {
             when(rosters.own()).thenReturn(fateOfRoster.equals("moves away") ? Set.of() : Set.of(7));

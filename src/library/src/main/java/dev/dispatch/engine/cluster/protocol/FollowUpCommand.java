@@ -144,14 +144,14 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
                     enlist(roster, followUp);
                 }
                 case ENLIST -> enlist(roster, followUp);
-                case RUN -> roster.calls().control(followUp.id(), target, CommandHandler.Control.RUN, now);
+                case RUN -> roster.commands().control(followUp.id(), target, CommandHandler.Control.RUN, now);
                 case TERMINATE -> roster.terminate(followUp.id(), target, now);
             }
             return true;
         }
 
         private void enlist(WorkerRoster roster, FollowUp followUp) {
-            roster.calls()
+            roster.commands()
                     .enlist(
                             followUp.id(),
                             NewWorkers.of(List.of(

@@ -39,7 +39,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     record Awaited(RosterCommand<Integer> command) implements WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.calls().runAwaited(() -> command.run(roster));
+            return roster.commands().runAwaited(() -> command.run(roster));
         }
 
         @Override
@@ -80,7 +80,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
 
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.calls().enlist(command, workers, now);
+            return roster.commands().enlist(command, workers, now);
         }
 
         @Override
@@ -111,7 +111,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         /** Answers the ordinal of the {@link CommandHandler.UpdateResult}. */
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.calls()
+            return roster.commands()
                     .update(command, name, enlistedAt, revision, state, isEqual, next, now)
                     .ordinal();
         }
@@ -141,7 +141,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
             implements WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.calls()
+            return roster.commands()
                     .refuseUpdate(command, name, enlistedAt, revision, now)
                     .ordinal();
         }
@@ -152,7 +152,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
 
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.calls().reschedule(deadlines);
+            return roster.commands().reschedule(deadlines);
         }
     }
 
@@ -196,7 +196,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
 
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.calls().control(command, selection, steering, now);
+            return roster.commands().control(command, selection, steering, now);
         }
 
         @Override

@@ -6,7 +6,6 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.OutboxHandler;
 import dev.dispatch.engine.model.RosterMail;
-import dev.dispatch.engine.model.Succession;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
@@ -121,14 +120,14 @@ public record ApplyOutbox(
             }
             case ENLIST -> enlist(roster, row);
             case RUN ->
-                roster.calls().control(NO_ID, WorkerSelection.named(List.of(name)), CommandHandler.Control.RUN, now);
+                roster.commands().control(NO_ID, WorkerSelection.named(List.of(name)), CommandHandler.Control.RUN, now);
             case TERMINATE -> roster.terminate(NO_ID, WorkerSelection.named(List.of(name)), now);
         }
         return true;
     }
 
     private static boolean enlist(WorkerRoster roster, PendingRow row) {
-        return roster.calls().enlist(NO_ID, NewWorkers.of(List.of(row.worker())), row.enlistAt()) > 0;
+        return roster.commands().enlist(NO_ID, NewWorkers.of(List.of(row.worker())), row.enlistAt()) > 0;
     }
 
     /**
@@ -141,11 +140,11 @@ public record ApplyOutbox(
         Message message = Objects.requireNonNull(row.message());
         NewWorker initial = row.worker().state().length == 0 ? null : row.worker();
         int room = change.verdict() == Verdict.READY ? limit : 0;
-        if (mail.intake().forward(message, initial, change.key(), room, dueAt(roster, message), now)) {
+        if (mail.forward(message, initial, change.key(), room, dueAt(roster, message), now)) {
             return true;
         }
-        if (row.isTerminated() && !mail.repeats().dropRepeat(message, null, change.key(), now)) {
-            mail.outcomes().giveUp(message, Succession.TERMINATED, change.key(), now);
+        if (row.isTerminated() && !mail.dropRepeat(message, null, change.key(), now)) {
+            mail.giveUp(message, RosterMail.TERMINATED, change.key(), now);
         }
         return row.isTerminated();
     }

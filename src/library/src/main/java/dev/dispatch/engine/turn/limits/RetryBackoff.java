@@ -9,7 +9,7 @@ import java.util.UUID;
 
 /**
  * Computes the delay of a retry: exponential backoff with jitter. The calls {@code run} and {@code update} can move a
- * retry; see {@code WorkerLifecycle}. After a crash or an {@link OutOfMemoryError}, {@code CrashSuspicion} decides
+ * retry; see {@code WorkerLifecycle}. After a crash or an {@link OutOfMemoryError}, {@code WorkerLifecycle.crash} decides
  * instead.
  */
 public final class RetryBackoff {

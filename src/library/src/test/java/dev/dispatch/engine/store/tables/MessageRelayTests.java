@@ -85,7 +85,7 @@ class MessageRelayTests {
     private static void enlistAndSend(RelayedRoster site, String name, Timing timing, long turnAt, int sentAt) {
         Deadline first = Deadline.planned(turnAt, timing.afterEnlistment(0, 0).schedule());
         site.roster
-                .calls()
+                .commands()
                 .enlist(UUID.randomUUID(), NewWorkers.of(List.of(new NewWorker(name, new byte[] {'0'}, first))), 1_000);
         site.save();
         Message message = TestMail.message(name, sentAt);
