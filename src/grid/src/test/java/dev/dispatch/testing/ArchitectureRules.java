@@ -63,8 +63,9 @@ public final class ArchitectureRules {
             .that()
             .resideOutsideOfPackages(
                     "dev.dispatch.*.store",
-                    "dev.dispatch.grid.sql",
-                    "dev.dispatch.engine.store.outbox",
+                    "dev.dispatch.grid.sql..",
+                    "dev.dispatch.engine.store.tables",
+                    "dev.dispatch.engine.store.outbox..",
                     "dev.dispatch.engine.turn.pool")
             .should()
             .dependOnClassesThat()
@@ -86,10 +87,11 @@ public final class ArchitectureRules {
                     "dev.dispatch.grid.metrics",
                     "dev.dispatch..registry..",
                     "dev.dispatch.*.store",
-                    "dev.dispatch.engine.store.save",
-                    "dev.dispatch.engine.store.outbox",
+                    "dev.dispatch.engine.store.outbox..",
                     "dev.dispatch.engine.store.membership",
                     "dev.dispatch.engine.turn",
+                    "dev.dispatch.engine.turn.limits",
+                    "dev.dispatch.engine.turn.observation",
                     "dev.dispatch.engine.lifecycle",
                     "dev.dispatch.engine",
                     "dev.dispatch.center.superhero.patrol",

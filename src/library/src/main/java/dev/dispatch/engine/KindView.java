@@ -1,18 +1,17 @@
 package dev.dispatch.engine;
 
+import java.util.AbstractMap;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-import java.util.AbstractMap;
-import java.util.function.BiConsumer;
-
 /**
- * A read-only view that maps the name of each running kind to one of its parts. The store and the heaps follow the kinds
- * of the {@link Engine} through such views, so they also see a kind that is added later. Thread-safe.
+ * A read-only view that maps the name of each running kind to one of its parts. The store and the heaps follow the
+ * kinds of the {@link Engine} through such views, so they also see a kind that is added later. Thread-safe.
  */
 final class KindView<V> extends AbstractMap<String, V> {
     private final Map<String, RunningKind> kinds;

@@ -1,36 +1,25 @@
 package dev.dispatch.engine;
 
-import dev.dispatch.engine.cluster.KindPause;
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.engine.model.value.RosterCount;
-import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.engine.turn.deploy.ScheduleReview;
-import dev.dispatch.engine.turn.limits.RateLimit;
-import dev.dispatch.engine.turn.observation.KindMetrics;
-import java.util.UUID;
-import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
-import org.springframework.util.ErrorHandler;
-
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.InstanceSurvey;
+import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.KindPauses;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.lifecycle.WorkerEvents;
+import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.store.WorkerStore;
-import dev.dispatch.engine.turn.deploy.NamingStrategyCheck;
 import dev.dispatch.engine.turn.TurnLoop;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.deploy.NamingStrategyCheck;
+import dev.dispatch.engine.turn.deploy.ScheduleReview;
+import dev.dispatch.engine.turn.limits.RateLimit;
+import dev.dispatch.engine.turn.observation.KindMetrics;
 import dev.dispatch.grid.cluster.GridMember;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.member.transport.Transport;
@@ -44,8 +33,18 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+import org.springframework.util.ErrorHandler;
 
 /**
  * One kind of workers at this instance. It builds and connects the three parts that each kind needs: its rosters in the
@@ -196,7 +195,9 @@ public final class RunningKind {
         // A review reads all workers. After a join, the turns of the arriving rosters come first
         Duration delay = processes.get().size() > 1 ? REVIEW_INTERVAL : Duration.ZERO;
         var unused = background.repeat(
-                () -> review.run(rosters.all(), replicas.instances().process(), processes.get()), delay, REVIEW_INTERVAL);
+                () -> review.run(rosters.all(), replicas.instances().process(), processes.get()),
+                delay,
+                REVIEW_INTERVAL);
     }
 
     /** While an operator has paused the kind, the loop asks for no turns, and {@code Workers.call} is refused. */

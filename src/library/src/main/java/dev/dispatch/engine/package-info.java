@@ -7,7 +7,7 @@
  *   <li>{@link dev.dispatch.engine.call.KindWorkers} turns the calls of the application into commands.
  *   <li>{@code model.WorkerLifecycle} applies commands and results to a worker, inside its roster.
  *   <li>{@link dev.dispatch.engine.turn.TurnLoop} fetches due turns and messages from the rosters, and runs them.
- *   <li>{@link dev.dispatch.engine.store.save.CommitLoop} loads the rosters from the store, and saves their changes.
+ *   <li>{@link dev.dispatch.engine.store.CommitLoop} loads the rosters from the store, and saves their changes.
  * </ol>
  */
 @NullMarked

@@ -1,7 +1,5 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.grid.cluster.PermitSource;
-
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
@@ -17,6 +15,7 @@ import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.LocalInstance;
+import dev.dispatch.grid.cluster.PermitSource;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.Roster;
 import java.time.Instant;
@@ -58,11 +57,11 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
 
     ReplicatingClient client(Acknowledgments acknowledgments) {
         return new ReplicatingClient(
-instance.kind.name(),
+                instance.kind.name(),
                 rosters(),
                 instances(),
                 world.scenario.mode().properties,
-world.scenario.hasStore() ? acknowledgments : null,
+                world.scenario.hasStore() ? acknowledgments : null,
                 world.time::nanos,
                 nanos -> instance.sleep(3 * TimeUnit.NANOSECONDS.toMillis(nanos))); // each retry takes real time
     }
@@ -95,7 +94,11 @@ world.scenario.hasStore() ? acknowledgments : null,
     }
 
     private Gate gate() {
-        Gate gate = new Gate(1, () -> instance.member.view.dataMembers().size(), () -> Instance.State.ACTIVE, () -> world.scenario.hasStore() ? instance.store() : PermitSource.ALWAYS);
+        Gate gate = new Gate(
+                1,
+                () -> instance.member.view.dataMembers().size(),
+                () -> Instance.State.ACTIVE,
+                () -> world.scenario.hasStore() ? instance.store() : PermitSource.ALWAYS);
         gate.setFreezeCheck(instance::isSuspended);
         gate.closeDuring(instance.merges);
         return gate;

@@ -15,7 +15,6 @@ import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.cluster.checks.FreezeDetector;
-import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.simulation.SimulatedWorkers.State;
 import dev.dispatch.worker.Workers;

@@ -1,7 +1,5 @@
 package dev.dispatch.center.cluster;
 
-import dev.dispatch.grid.cluster.PermitSource;
-
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.grid.cluster.Announcements;
@@ -10,6 +8,7 @@ import dev.dispatch.grid.cluster.Handover;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.LocalInstance;
 import dev.dispatch.grid.cluster.NameClaims;
+import dev.dispatch.grid.cluster.PermitSource;
 import dev.dispatch.grid.cluster.checks.AloneCheck;
 import dev.dispatch.grid.member.ClusterClock;
 import dev.dispatch.grid.member.MemberConfig;

@@ -5,8 +5,8 @@ import dev.dispatch.grid.member.MemberConfigCustomizer;
 import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StoreLocation;
-import dev.dispatch.grid.sql.ConnectionPool;
-import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.grid.sql.pool.ConnectionPool;
 import dev.dispatch.grid.store.StoreStatus;
 import javax.sql.DataSource;
 import org.springframework.context.annotation.Bean;
@@ -42,7 +42,7 @@ class HeroStoreConfiguration {
     HeroDatabase heroDatabase(DataSource storeConnections, DispatchProperties properties) {
         return new HeroDatabase(
                 storeConnections,
-                properties.store().url() != null ? Dialect.POSTGRESQL : Dialect.SQLITE,
+                properties.store().url() != null ? Dialects.POSTGRESQL : Dialects.SQLITE,
                 StoreLocation.of(properties).map(StoreLocation::toString).orElse("none"),
                 properties.cluster().name());
     }

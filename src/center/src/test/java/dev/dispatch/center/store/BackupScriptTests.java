@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.center.process.Answer;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.ConnectionPool;
-import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.grid.sql.pool.ConnectionPool;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
@@ -166,7 +166,7 @@ class BackupScriptTests {
     }
 
     private static HeroDatabase heroes(ConnectionPool pool) {
-        return new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch");
+        return new HeroDatabase(pool, Dialects.POSTGRESQL, "the store", "dispatch");
     }
 
     private static Answer dump(String url, String... arguments) {

@@ -11,8 +11,8 @@ import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.Tombstone;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.sql.ConnectionPool;
-import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.grid.sql.pool.ConnectionPool;
 import dev.dispatch.grid.store.StoreStatus;
 import dev.dispatch.testing.Slow;
 import java.io.IOException;
@@ -176,7 +176,7 @@ class ColdStartTests {
 
         Path other = Path.of(file + ".other");
         try (ConnectionPool connections = ConnectionPool.sqlite(other)) {
-            new HeroDatabase(connections, Dialect.SQLITE, other.toString(), "other").migrate();
+            new HeroDatabase(connections, Dialects.SQLITE, other.toString(), "other").migrate();
         }
         replaceFileBy(other);
         assertThat(cluster.centers())

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.dispatch.center.superhero.patrol.TestCenter;
 import dev.dispatch.center.superhero.patrol.TestCluster;
 import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.sql.ConnectionPool;
+import dev.dispatch.grid.sql.pool.ConnectionPool;
 import dev.dispatch.testing.Mount;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkersUnavailableException;

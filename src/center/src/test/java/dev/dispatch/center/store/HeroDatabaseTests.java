@@ -12,9 +12,10 @@ import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.Tombstone.Cause;
 import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.ConnectionPool;
 import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.grid.sql.pool.ConnectionPool;
 import dev.dispatch.grid.store.StoreTable.Row;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
@@ -66,7 +67,7 @@ class HeroDatabaseTests {
     private HeroDatabase database;
 
     HeroDatabaseTests(String name) {
-        dialect = name.equals("SQLITE") ? Dialect.SQLITE : Dialect.POSTGRESQL;
+        dialect = name.equals("SQLITE") ? Dialects.SQLITE : Dialects.POSTGRESQL;
         database = new HeroDatabase(new SimpleDriverDataSource(), dialect, "", "");
     }
 
@@ -80,7 +81,7 @@ class HeroDatabaseTests {
     }
 
     private String newUrl() {
-        return dialect == Dialect.SQLITE
+        return dialect == Dialects.SQLITE
                 ? folder.resolve(System.nanoTime() + "/heroes.db").toString()
                 : PostgresqlServer.shared().createDatabase();
     }
@@ -99,7 +100,7 @@ class HeroDatabaseTests {
 
     /** Another center, which has connections of its own. */
     private HeroDatabase center(String cluster) {
-        ConnectionPool pool = dialect == Dialect.SQLITE
+        ConnectionPool pool = dialect == Dialects.SQLITE
                 ? ConnectionPool.sqlite(Path.of(url))
                 : ConnectionPool.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
         pools.add(pool);
@@ -321,7 +322,7 @@ class HeroDatabaseTests {
     }
 
     private boolean isLocked(ConnectionPool other) {
-        List<String> lock = dialect == Dialect.SQLITE
+        List<String> lock = dialect == Dialects.SQLITE
                 ? List.of("PRAGMA busy_timeout = 0", "BEGIN IMMEDIATE")
                 : List.of("SET lock_timeout = '1ms'", "BEGIN", "UPDATE cluster SET name = name");
         try (Connection connection = other.getConnection();

@@ -9,9 +9,9 @@ import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.sql.ConnectionPool;
-import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.grid.sql.pool.ConnectionPool;
 import dev.dispatch.grid.store.StoreTable.Row;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
@@ -50,7 +50,7 @@ class PostgresqlTests {
     }
 
     private static HeroDatabase migrated(ConnectionPool pool) {
-        HeroDatabase database = new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch");
+        HeroDatabase database = new HeroDatabase(pool, Dialects.POSTGRESQL, "the store", "dispatch");
         database.migrate();
         return database;
     }
@@ -134,7 +134,7 @@ class PostgresqlTests {
         String url = server.pool(server.createDatabase());
         ExecutorService threads = Executors.newFixedThreadPool(4);
         try (ConnectionPool pool = connect(url)) {
-            HeroDatabase database = new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch");
+            HeroDatabase database = new HeroDatabase(pool, Dialects.POSTGRESQL, "the store", "dispatch");
             await().ignoreExceptions().untilAsserted(database::migrate);
             Callable<Boolean> saveAndFind = () ->
                     save(database).isEmpty() && database.find(0, MIA.name()).isPresent();

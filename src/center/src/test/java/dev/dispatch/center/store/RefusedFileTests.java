@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.sql.ConnectionPool;
-import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.grid.sql.pool.ConnectionPool;
 import dev.dispatch.testing.Mount;
 import dev.dispatch.testing.Slow;
 import java.io.IOException;
@@ -60,7 +60,7 @@ class RefusedFileTests {
     }
 
     private static HeroDatabase database(ConnectionPool pool, Path file) {
-        return new HeroDatabase(pool, Dialect.SQLITE, file.toString(), "dispatch");
+        return new HeroDatabase(pool, Dialects.SQLITE, file.toString(), "dispatch");
     }
 
     /** As a center starts just after the last one has stopped. */

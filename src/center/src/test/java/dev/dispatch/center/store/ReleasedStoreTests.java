@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.center.superhero.roster.HeroRoster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.ConnectionPool;
-import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.grid.sql.pool.ConnectionPool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ class ReleasedStoreTests {
     Path folder = Path.of("");
 
     private ConnectionPool pool = ConnectionPool.postgresql("jdbc:postgresql:unused", null, null);
-    private HeroDatabase database = new HeroDatabase(pool, Dialect.SQLITE, "", "");
+    private HeroDatabase database = new HeroDatabase(pool, Dialects.SQLITE, "", "");
 
     private final Path files;
 
@@ -58,7 +58,7 @@ class ReleasedStoreTests {
     void open() throws IOException {
         Path file = Files.copy(files.resolve("heroes.sqlite.db"), folder.resolve("heroes.db"));
         pool = ConnectionPool.sqlite(file);
-        database = new HeroDatabase(pool, Dialect.SQLITE, file.toString(), "dispatch");
+        database = new HeroDatabase(pool, Dialects.SQLITE, file.toString(), "dispatch");
         database.migrate();
         database.runs().open(System::currentTimeMillis, RULES, PARTITIONS, true, false);
     }
@@ -105,7 +105,7 @@ class ReleasedStoreTests {
     @Test
     void flywayAcceptsANewStore() {
         try (ConnectionPool created = ConnectionPool.sqlite(folder.resolve("new.db"))) {
-            new HeroDatabase(created, Dialect.SQLITE, "new", "dispatch").migrate();
+            new HeroDatabase(created, Dialects.SQLITE, "new", "dispatch").migrate();
 
             assertThat(Flyway.configure()
                             .dataSource(created)

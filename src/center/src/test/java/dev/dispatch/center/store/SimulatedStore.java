@@ -11,7 +11,7 @@ import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.dialect.Dialects;
 import dev.dispatch.grid.store.StoreStatus;
 import dev.dispatch.grid.store.StoreTable.Row;
 import dev.dispatch.testing.TestSettings;
@@ -44,7 +44,7 @@ public final class SimulatedStore {
 
     private final DataSource source = new SingleConnectionDataSource("jdbc:sqlite::memory:", true);
     private final JdbcTemplate jdbc = new JdbcTemplate(source);
-    private final HeroDatabase database = new HeroDatabase(source, Dialect.SQLITE, "memory", "dispatch");
+    private final HeroDatabase database = new HeroDatabase(source, Dialects.SQLITE, "memory", "dispatch");
 
     /** What is between a center and the database. It may wait, and throw exceptions. */
     public interface Connection {
@@ -72,7 +72,7 @@ public final class SimulatedStore {
                 TurnRules rules,
                 boolean resumes,
                 ErrorHandler failures) {
-            Database remote = new Database(source, Dialect.SQLITE, "memory", HeroDatabase.names("dispatch")) {
+            Database remote = new Database(source, Dialects.SQLITE, "memory", HeroDatabase.names("dispatch")) {
                 @Override
                 public <T> T write(Function<JdbcTemplate, T> statements) {
                     return connection.write(() -> super.write(statements), saved);

@@ -8,8 +8,8 @@ import dev.dispatch.center.superhero.patrol.TestCenter;
 import dev.dispatch.center.superhero.patrol.TestCluster;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.sql.ConnectionPool;
-import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.grid.sql.pool.ConnectionPool;
 import dev.dispatch.grid.store.StoreStatus;
 import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.PostgresqlServer;
@@ -52,7 +52,7 @@ class StoreFaultTests {
     void changesAreRefusedUntilTheStoreAnswersAndTheCenterEndsIfItRefuses() {
         new HeroDatabase(
                         ConnectionPool.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD),
-                        Dialect.POSTGRESQL,
+                        Dialects.POSTGRESQL,
                         url,
                         "other")
                 .migrate();

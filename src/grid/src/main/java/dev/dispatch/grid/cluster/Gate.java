@@ -57,11 +57,20 @@ public class Gate {
      * @param dataMembers counts the instances that hold data, so neither drained nor joining ones
      * @param permits must return its final source before the first {@link #subscribe}
      */
-    public Gate(int minimumInstances, LongSupplier dataMembers, Supplier<Instance.State> ownState, Supplier<PermitSource> permits) {
+    public Gate(
+            int minimumInstances,
+            LongSupplier dataMembers,
+            Supplier<Instance.State> ownState,
+            Supplier<PermitSource> permits) {
         this(minimumInstances, dataMembers, ownState, permits, false);
     }
 
-    Gate(int minimumInstances, LongSupplier dataMembers, Supplier<Instance.State> ownState, Supplier<PermitSource> permits, boolean isCallerOnly) {
+    Gate(
+            int minimumInstances,
+            LongSupplier dataMembers,
+            Supplier<Instance.State> ownState,
+            Supplier<PermitSource> permits,
+            boolean isCallerOnly) {
         this.permits = permits;
         this.isCallerOnly = isCallerOnly;
         this.minimumInstances = minimumInstances;
@@ -70,8 +79,8 @@ public class Gate {
     }
 
     /**
-     * Sets the check behind {@link #isSuspended}. No constructor can do that, because the {@link FreezeDetector} asks the
-     * other instances through the rosters, and the rosters need this gate.
+     * Sets the check behind {@link #isSuspended}. No constructor can do that, because the {@link FreezeDetector} asks
+     * the other instances through the rosters, and the rosters need this gate.
      */
     public void setFreezeCheck(BooleanSupplier isSuspended) {
         this.freezeCheck = isSuspended;

@@ -1,7 +1,5 @@
 package dev.dispatch.grid.cluster;
 
-import java.util.function.Supplier;
-
 import static dev.dispatch.grid.member.RecordCodec.recordType;
 
 import com.hazelcast.config.Config;
@@ -21,6 +19,7 @@ import dev.dispatch.grid.settings.StartRefusedException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**

@@ -1,7 +1,5 @@
 package dev.dispatch.grid.cluster;
 
-import java.util.function.Supplier;
-
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
@@ -20,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -54,7 +53,7 @@ public class Instances {
             DispatchProperties properties,
             InstantSource clusterClock,
             Announcements announcements,
- Supplier<PermitSource> permits) {
+            Supplier<PermitSource> permits) {
         this.cluster = hazelcast.getCluster();
         this.self = self;
         this.host = HostName.of(cluster.getLocalMember());
@@ -63,7 +62,11 @@ public class Instances {
         this.history = new MemberHistory(cluster);
         this.control = new InstanceControl(hazelcast, this, announcements, minimum);
         this.gate = new Gate(
-                minimum, () -> view().dataMembers(), self::state, permits, MemberConfig.isCallerOnly(cluster.getLocalMember()));
+                minimum,
+                () -> view().dataMembers(),
+                self::state,
+                permits,
+                MemberConfig.isCallerOnly(cluster.getLocalMember()));
     }
 
     /** Called for each status of an instance, also of this one. */

@@ -1,6 +1,8 @@
 package dev.dispatch.grid.sql;
 
 import dev.dispatch.grid.settings.Terms;
+import dev.dispatch.grid.sql.session.StoreJdbcTemplate;
+import dev.dispatch.grid.sql.session.WaitListener;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

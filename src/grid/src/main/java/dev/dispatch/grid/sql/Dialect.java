@@ -23,14 +23,7 @@ import org.springframework.jdbc.core.RowCallbackHandler;
  * errors. There is one subclass for each database. No dialect uses a class of its driver, because the drivers are
  * optional.
  */
-@SuppressWarnings("ClassInitializationDeadlock") // only these constants load the subclasses
 public abstract class Dialect {
-    public static final Dialect SQLITE = new SqliteDialect();
-    public static final Dialect POSTGRESQL = new PostgresqlDialect();
-    public static final Dialect MYSQL = new MysqlDialect("mysql");
-    public static final Dialect MARIADB = new MysqlDialect.Mariadb();
-    public static final Dialect H2 = new H2Dialect();
-
     // Each with the place of the store, and then the message of the database
     protected static final String DAMAGED =
             "%s is damaged (%s); restore a backup, or move it away to begin with an empty store";

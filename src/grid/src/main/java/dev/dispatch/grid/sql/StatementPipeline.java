@@ -1,5 +1,7 @@
 package dev.dispatch.grid.sql;
 
+import dev.dispatch.grid.sql.session.PostgresqlStatements;
+import dev.dispatch.grid.sql.session.StoreJdbcTemplate;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Types;

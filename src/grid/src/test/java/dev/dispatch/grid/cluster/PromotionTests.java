@@ -66,7 +66,7 @@ class PromotionTests {
                     ClusterClock.of(hazelcast, properties),
                     new TaskFailures(Meters.NONE),
                     () -> this,
-() -> true,
+                    () -> true,
                     event -> {});
             started.add(this);
             grid.acceptAnnouncements();

@@ -3,6 +3,7 @@ package dev.dispatch.grid.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dispatch.grid.sql.dialect.Dialects;
 import dev.dispatch.testing.MysqlServer;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
@@ -22,9 +23,9 @@ class SqlScriptTests {
                 ALTER TABLE notes ADD COLUMN size INTEGER;
                 """);
 
-        script.run(Dialect.MYSQL, sql);
+        script.run(Dialects.MYSQL, sql);
 
         assertThat(sql.queryForList("SELECT size FROM notes")).isEmpty();
-        assertThatThrownBy(() -> script.run(Dialect.MYSQL, sql)).rootCause().hasMessageContaining("already exists");
+        assertThatThrownBy(() -> script.run(Dialects.MYSQL, sql)).rootCause().hasMessageContaining("already exists");
     }
 }

@@ -9,7 +9,6 @@ import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.state.TypeCheck;
 import dev.dispatch.engine.turn.TurnObserver;
-import dev.dispatch.engine.turn.TurnRollbackInterceptor;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.MicrometerTracePropagator;
 import dev.dispatch.engine.turn.observation.TracePropagator;

@@ -1,7 +1,5 @@
 package dev.dispatch.engine.call;
 
-import jakarta.servlet.Filter;
-
 import dev.dispatch.engine.call.watch.WatchPoller;
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.ReplicatingClient;
@@ -20,7 +18,6 @@ import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.writer.OutboxWriter;
-import dev.dispatch.engine.store.tables.StoreReader;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;

@@ -1,8 +1,7 @@
 package dev.dispatch.engine.cluster;
 
-import dev.dispatch.engine.cluster.protocol.Acknowledgments;
-
 import com.hazelcast.cluster.Member;
+import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.DurableCommand;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.grid.cluster.Permit;
@@ -83,7 +82,8 @@ final class CommandDelivery {
 
     private volatile boolean awaitsSave;
 
-    CommandDelivery(ReplicatingClient client, Acknowledgments acknowledgments, int key, RosterCommand<Integer> command) {
+    CommandDelivery(
+            ReplicatingClient client, Acknowledgments acknowledgments, int key, RosterCommand<Integer> command) {
         this.client = client;
         this.acknowledgments = acknowledgments;
         this.key = key;

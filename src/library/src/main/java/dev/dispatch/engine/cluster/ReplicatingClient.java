@@ -1,11 +1,6 @@
 package dev.dispatch.engine.cluster;
 
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
-
 import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
 import dev.dispatch.engine.cluster.protocol.MemoryCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
@@ -20,9 +15,13 @@ import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -44,8 +43,8 @@ public class ReplicatingClient extends RetryingClient {
     private final @Nullable Acknowledgments acknowledgments;
 
     /**
-     * Caches the id of the present load of each roster, which each command must name. An owner corrects an outdated id in
-     * its reply.
+     * Caches the id of the present load of each roster, which each command must name. An owner corrects an outdated id
+     * in its reply.
      */
     final Map<Integer, Long> loads = new ConcurrentHashMap<>();
 

@@ -2,7 +2,7 @@ package dev.dispatch.engine.store;
 
 import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
-import dev.dispatch.grid.sql.WaitListener;
+import dev.dispatch.grid.sql.session.WaitListener;
 import dev.dispatch.grid.store.StoreStatus;
 import dev.dispatch.grid.time.Watchdog;
 import java.time.Duration;

@@ -39,7 +39,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +50,8 @@ import org.springframework.util.ErrorHandler;
  * The store of an application. It connects the tables, the outbox and the {@link CommitLoop}, which loads and saves the
  * rosters of this instance.
  *
- * <p>The engine calls {@link #open}, {@link #connect} and {@link #start} in this order, and at the end
- * {@link #stop} and {@link #close}.
+ * <p>The engine calls {@link #open}, {@link #connect} and {@link #start} in this order, and at the end {@link #stop}
+ * and {@link #close}.
  */
 public final class WorkerStore {
 
@@ -167,8 +166,8 @@ public final class WorkerStore {
             Acknowledgments acknowledgments,
             HeapBudget heap,
             CrashCheck crashes,
- Kinds kinds) {
- this.kinds = kinds;
+            Kinds kinds) {
+        this.kinds = kinds;
         InstantSource clock = InstantSource.system();
         // Each type of store has an outbox, because saves write the follow-ups of turns there
         OutboxRelay relay = new OutboxRelay(
@@ -302,7 +301,10 @@ public final class WorkerStore {
         do {
             commitLoop()
                     .awaitLoaded(); // waits for a whole review, so the relay has ended, and queued changes are saved
-            if (kinds.rosters().values().stream().mapToLong(WorkerStore::queueUnsaved).sum() == 0) {
+            if (kinds.rosters().values().stream()
+                            .mapToLong(WorkerStore::queueUnsaved)
+                            .sum()
+                    == 0) {
                 return true;
             }
         } while (status.failure() == null && System.nanoTime() - start < PAUSE_TIMEOUT.toNanos());

@@ -39,7 +39,13 @@ class ReplyWaiterTests {
 
     private Reply call(Acknowledgment... pushed) {
         ReplicatingClient client = new ReplicatingClient(
-                FakeCluster.ROSTER.kind(), cluster.rosters, cluster.instances, TestSettings.of(), null, cluster::nanos, cluster::park);
+                FakeCluster.ROSTER.kind(),
+                cluster.rosters,
+                cluster.instances,
+                TestSettings.of(),
+                null,
+                cluster::nanos,
+                cluster::park);
         return new ReplyWaiter(rosters, client, cluster.acknowledgments, () -> Instant.EPOCH, cluster::newFuture)
                 .await(
                         given -> {

@@ -1,7 +1,5 @@
 package dev.dispatch.engine.cluster;
 
-import dev.dispatch.engine.cluster.protocol.Acknowledgments;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.ArgumentMatchers.any;
@@ -12,6 +10,7 @@ import static org.mockito.Mockito.when;
 
 import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
@@ -201,14 +200,20 @@ class ReplicatingClientTests {
     }
 
     private int call(String acknowledge, RosterCommand<Integer> command) {
-        return client(acknowledge, cluster.acknowledgments)
-                .change(Map.of(FakeCluster.ROSTER.key(), command));
+        return client(acknowledge, cluster.acknowledgments).change(Map.of(FakeCluster.ROSTER.key(), command));
     }
 
     private ReplicatingClient client(String acknowledge, @Nullable Acknowledgments saves) {
         DispatchProperties properties =
                 TestSettings.of("dispatch.store.acknowledge=" + acknowledge, "dispatch.store.file=unused");
-        return new ReplicatingClient(FakeCluster.ROSTER.kind(), cluster.rosters, cluster.instances, properties, saves, cluster::nanos, cluster::park);
+        return new ReplicatingClient(
+                FakeCluster.ROSTER.kind(),
+                cluster.rosters,
+                cluster.instances,
+                properties,
+                saves,
+                cluster::nanos,
+                cluster::park);
     }
 
     private void assertFails(String acknowledge, String message) {

@@ -1,7 +1,5 @@
 package dev.dispatch.engine.lifecycle;
 
-import dev.dispatch.grid.cluster.PermitSource;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
@@ -10,6 +8,7 @@ import static org.mockito.Mockito.when;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.cluster.PermitSource;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;

@@ -1,7 +1,5 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.grid.cluster.PermitSource;
-
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,6 +35,7 @@ import dev.dispatch.engine.store.tables.WorkerTable;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.cluster.PermitSource;
 import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.Roster;
@@ -45,7 +44,7 @@ import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.dialect.Dialects;
 import dev.dispatch.grid.store.StoreLoop;
 import dev.dispatch.grid.store.StoreStatus;
 import dev.dispatch.testing.Slow;
@@ -130,7 +129,7 @@ class WorkerStoreTests {
                 return super.getConnection();
             }
         };
-        Database database = new Database(pool, Dialect.SQLITE, "the store", WorkerSchema.names("shop"));
+        Database database = new Database(pool, Dialects.SQLITE, "the store", WorkerSchema.names("shop"));
         table = new WorkerTable(new WorkerSchema(database, true), "shop") {
             @Override
             public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {

@@ -1,7 +1,5 @@
 package dev.dispatch.engine.turn;
 
-import org.apache.catalina.connector.Request;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -474,7 +472,8 @@ class TurnLoopTests {
                 .when(rosters)
                 .exchange(eq(7), any(), any());
 
-        roster.commands().control(UUID.randomUUID(), WorkerSelection.matching("Site 0"), CommandHandler.Control.PAUSE, 1);
+        roster.commands()
+                .control(UUID.randomUUID(), WorkerSelection.matching("Site 0"), CommandHandler.Control.PAUSE, 1);
         roster.terminate(UUID.randomUUID(), WorkerSelection.matching("Site 1"), 1);
         if (!stays) {
             when(rosters.own()).thenReturn(fateOfRoster.equals("moves away") ? Set.of() : Set.of(7));

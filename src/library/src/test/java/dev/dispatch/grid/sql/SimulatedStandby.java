@@ -2,6 +2,7 @@ package dev.dispatch.grid.sql;
 
 import static org.mockito.Mockito.mock;
 
+import dev.dispatch.grid.sql.dialect.Dialects;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.function.Supplier;
@@ -19,10 +20,10 @@ public final class SimulatedStandby {
                 try {
                     rows.processRow(mock(ResultSet.class, call -> "on"));
                 } catch (SQLException e) {
-                    throw Dialect.POSTGRESQL.translate("The simulated store", e);
+                    throw Dialects.POSTGRESQL.translate("The simulated store", e);
                 }
             }
         };
-        return Dialect.MYSQL.runOnPrimary(standby, jdbc -> query.get());
+        return Dialects.MYSQL.runOnPrimary(standby, jdbc -> query.get());
     }
 }

@@ -1,7 +1,5 @@
 package dev.dispatch.center.superhero.registry;
 
-import dev.dispatch.grid.cluster.PermitSource;
-
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.withSettings;
 
@@ -12,6 +10,7 @@ import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.LocalInstance;
+import dev.dispatch.grid.cluster.PermitSource;
 import dev.dispatch.grid.registry.HeapCapacity;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.WorkerSelection;

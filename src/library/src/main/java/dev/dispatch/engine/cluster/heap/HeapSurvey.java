@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * Asks all rosters for their sizes, and finds the instances that hold them. Never blocks.
@@ -26,18 +25,16 @@ import java.util.function.Supplier;
  * @param kinds the rosters of each kind, by its name; read at each measurement
  * @param inTurns see {@link HeapUsage.Heap#inTurns}; only that of this instance is known
  */
-public record HeapSurvey(
-        Instances instances, Map<String, BatchingRosters> kinds, int replicas, LongSupplier inTurns) {
+public record HeapSurvey(Instances instances, Map<String, BatchingRosters> kinds, int replicas, LongSupplier inTurns) {
     public CompletableFuture<HeapUsage> measure() {
         long pending = inTurns.getAsLong(); // first, because these changes are on their way into the rosters
         Map<RosterId, RosterBytes> rosters = new ConcurrentHashMap<>();
         List<CompletableFuture<?>> answers = new ArrayList<>();
-        kinds
-                .forEach((kind, all) -> answers.add(all.submit(all.all(), new SaveCommand.MeasureHeap())
-                        .thenAcceptAsync(
-                                sizes -> sizes.forEach((key, bytes) -> rosters.put(new RosterId(kind, key), bytes)),
-                                Runnable::run)
-                        .toCompletableFuture()));
+        kinds.forEach((kind, all) -> answers.add(all.submit(all.all(), new SaveCommand.MeasureHeap())
+                .thenAcceptAsync(
+                        sizes -> sizes.forEach((key, bytes) -> rosters.put(new RosterId(kind, key), bytes)),
+                        Runnable::run)
+                .toCompletableFuture()));
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .orTimeout(CallTimes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .thenApply(done -> new HeapUsage(rosters, heaps(pending), replicas));

@@ -1,7 +1,5 @@
 package dev.dispatch.engine.store.membership;
 
-import dev.dispatch.grid.cluster.Permit;
-
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.KindPauses;
@@ -9,6 +7,7 @@ import dev.dispatch.engine.store.CrashCheck;
 import dev.dispatch.engine.store.membership.HazelcastMember.Pong;
 import dev.dispatch.engine.store.tables.HeartbeatTimes;
 import dev.dispatch.engine.store.tables.InstanceTable;
+import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.cluster.PermitSource;
 import dev.dispatch.grid.member.MemberConfig;
 import dev.dispatch.grid.member.internals.MemberReset;

@@ -5,6 +5,7 @@ import dev.dispatch.engine.store.tables.FencedTable.Outcome;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.sql.dialect.Dialects;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -29,8 +30,8 @@ final class EmbeddedDatabaseCommits {
     }
 
     Outcome run(SaveTransaction commit) {
-        Outcome outcome = database.dialect() == Dialect.SQLITE ? runAfterPause(commit) : commit.run();
-        if (database.dialect() == Dialect.H2 && maySync && outcome instanceof Committed) {
+        Outcome outcome = database.dialect() == Dialects.SQLITE ? runAfterPause(commit) : commit.run();
+        if (database.dialect() == Dialects.H2 && maySync && outcome instanceof Committed) {
             sync();
         }
         return outcome;
@@ -56,7 +57,7 @@ final class EmbeddedDatabaseCommits {
         try {
             var unused = database.query(jdbc -> jdbc.update("CHECKPOINT SYNC"));
         } catch (StoreException e) {
-            if (!(e.getCause() instanceof SQLException cause && Dialect.DENIED.equals(Dialect.H2.remedy(cause)))) {
+            if (!(e.getCause() instanceof SQLException cause && Dialect.DENIED.equals(Dialects.H2.remedy(cause)))) {
                 throw e;
             }
             maySync = false;

@@ -8,7 +8,7 @@ import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.sql.WaitListener;
+import dev.dispatch.grid.sql.session.WaitListener;
 import dev.dispatch.grid.store.StoreTable;
 import java.util.Comparator;
 import java.util.List;

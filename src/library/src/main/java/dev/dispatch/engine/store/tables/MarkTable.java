@@ -4,9 +4,10 @@ import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.Dialect;
-import dev.dispatch.grid.sql.MysqlDialect;
-import dev.dispatch.grid.sql.PostgresqlDialect;
 import dev.dispatch.grid.sql.StatementPipeline;
+import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.grid.sql.dialect.MysqlDialect;
+import dev.dispatch.grid.sql.dialect.PostgresqlDialect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -86,11 +87,11 @@ final class MarkTable {
      * @param moved is told how many marks each statement has moved
      */
     static void move(Dialect dialect, StatementPipeline pipeline, List<Move> moves, LongConsumer moved) {
-        if (dialect == Dialect.POSTGRESQL
+        if (dialect == Dialects.POSTGRESQL
                 && moves.size() == 1
                 && !moves.get(0).from().equals(Mark.NONE)) {
             PostgresqlDialect.addWithoutScan(pipeline, MOVE_ONE, moves.get(0).updateParameters(), moved);
-        } else if (dialect == Dialect.POSTGRESQL) {
+        } else if (dialect == Dialects.POSTGRESQL) {
             List<String> types = List.of("text", "int8", "int8", "int8", "int8", "int8");
             pipeline.add(
                     MOVE_ARRAYS,

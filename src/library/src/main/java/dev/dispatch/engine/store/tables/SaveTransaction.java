@@ -16,6 +16,7 @@ import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.grid.sql.RejectedRowSearch;
 import dev.dispatch.grid.sql.StatementPipeline;
 import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.sql.dialect.Dialects;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -102,7 +103,7 @@ final class SaveTransaction {
     /** Other databases than PostgreSQL run each statement at once, so their results tell whether the save is stale. */
     private Outcome queue(StatementPipeline pipeline, List<RowChange> rows) {
         Dialect dialect = database.dialect();
-        boolean hasFence = dialect == Dialect.POSTGRESQL;
+        boolean hasFence = dialect == Dialects.POSTGRESQL;
         AtomicLong moved = new AtomicLong();
         MarkTable.move(dialect, pipeline, moves, moved::addAndGet);
         write(pipeline, rows);

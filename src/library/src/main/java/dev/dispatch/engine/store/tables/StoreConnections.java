@@ -2,11 +2,11 @@ package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StoreLocation;
-import dev.dispatch.grid.sql.ApplicationDatabase;
-import dev.dispatch.grid.sql.ConnectionPool;
 import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.grid.sql.TableNames;
+import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.grid.sql.pool.ApplicationDatabase;
+import dev.dispatch.grid.sql.pool.ConnectionPool;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -43,11 +43,11 @@ public record StoreConnections(
         String place = location.toString();
         if (location.file() != null) {
             // All share one pool, because all connections must be reopened together if somebody replaces the file
-            Database file = new Database(ConnectionPool.to(location, settings, true), Dialect.SQLITE, place, names);
+            Database file = new Database(ConnectionPool.to(location, settings, true), Dialects.SQLITE, place, names);
             return new StoreConnections(file, file, file, file, null);
         }
         Supplier<Database> server = () ->
-                new Database(ConnectionPool.to(location, settings), Dialect.POSTGRESQL, place, names).onlyOnPrimary();
+                new Database(ConnectionPool.to(location, settings), Dialects.POSTGRESQL, place, names).onlyOnPrimary();
         return of(server.get(), server.get(), server.get(), null);
     }
 

@@ -7,6 +7,7 @@ import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.grid.sql.SchemaMigrations;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.grid.sql.TableNames;
+import dev.dispatch.grid.sql.dialect.Dialects;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -152,7 +153,7 @@ public final class WorkerSchema {
         }
         try {
             schema().upgrade(database, this::version, !isInUse());
-            if (version == 0 && database.dialect() == Dialect.POSTGRESQL) {
+            if (version == 0 && database.dialect() == Dialects.POSTGRESQL) {
                 database.write(jdbc -> jdbc.update(LEAVE_ROOM));
             }
         } catch (StoreException e) {
@@ -182,7 +183,7 @@ public final class WorkerSchema {
     }
 
     private List<Script> scripts() {
-        boolean wasInFirstRelease = database.dialect() == Dialect.POSTGRESQL || database.dialect() == Dialect.SQLITE;
+        boolean wasInFirstRelease = database.dialect() == Dialects.POSTGRESQL || database.dialect() == Dialects.SQLITE;
         return Stream.concat(
                         (wasInFirstRelease ? TWO_FIRST_SCRIPTS : ONE_FIRST_SCRIPT).stream(), LATER_SCRIPTS.stream())
                 .toList();

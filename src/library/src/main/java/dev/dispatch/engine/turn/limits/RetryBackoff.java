@@ -9,8 +9,8 @@ import java.util.UUID;
 
 /**
  * Computes the delay of a retry: exponential backoff with jitter. The calls {@code run} and {@code update} can move a
- * retry; see {@code WorkerLifecycle}. After a crash or an {@link OutOfMemoryError}, {@code WorkerLifecycle.crash} decides
- * instead.
+ * retry; see {@code WorkerLifecycle}. After a crash or an {@link OutOfMemoryError}, {@code WorkerLifecycle.crash}
+ * decides instead.
  */
 public final class RetryBackoff {
     /** The process id of the test kit. Its retries have no jitter, because unit tests count them. */

@@ -1,7 +1,5 @@
 package dev.dispatch.engine.call.watch;
 
-import dev.dispatch.grid.cluster.PermitSource;
-
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +12,7 @@ import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instance;
+import dev.dispatch.grid.cluster.PermitSource;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;

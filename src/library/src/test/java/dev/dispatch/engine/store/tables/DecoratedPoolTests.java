@@ -10,7 +10,7 @@ import com.p6spy.engine.event.JdbcEventListener;
 import com.p6spy.engine.spy.P6DataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.store.WorkerStore;
-import dev.dispatch.grid.sql.ApplicationDatabase;
+import dev.dispatch.grid.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import java.sql.Connection;

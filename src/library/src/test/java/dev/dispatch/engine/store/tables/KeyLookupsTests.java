@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.sql.dialect.Dialects;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -50,7 +50,8 @@ class KeyLookupsTests {
                 return super.getConnection();
             }
         };
-        keys = new KeyLookups(new Database(counted, Dialect.H2, "The store", WorkerSchema.names("shop")), () -> outage);
+        keys = new KeyLookups(
+                new Database(counted, Dialects.H2, "The store", WorkerSchema.names("shop")), () -> outage);
     }
 
     @AfterEach

@@ -6,7 +6,7 @@ import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.sql.ApplicationDatabase;
+import dev.dispatch.grid.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.TestSettings;
 import java.util.Map;

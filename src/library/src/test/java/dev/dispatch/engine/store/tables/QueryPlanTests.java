@@ -7,7 +7,7 @@ import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.ApplicationDatabase;
+import dev.dispatch.grid.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import java.io.IOException;

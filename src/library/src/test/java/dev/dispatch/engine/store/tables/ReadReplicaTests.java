@@ -15,7 +15,7 @@ import dev.dispatch.fixtures.ItemApplication;
 import dev.dispatch.fixtures.ItemApplication.Item;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.sql.ApplicationDatabase;
+import dev.dispatch.grid.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.Pgpool;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;

@@ -2,8 +2,9 @@ package dev.dispatch.engine.store.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.grid.sql.ApplicationDatabase;
 import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.grid.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
@@ -26,10 +27,10 @@ class SchemaTests {
     private final String scripts;
 
     SchemaTests(String database) {
-        Dialect dialect = database.equals("SQLITE") ? Dialect.SQLITE : Dialect.POSTGRESQL;
+        Dialect dialect = database.equals("SQLITE") ? Dialects.SQLITE : Dialects.POSTGRESQL;
         this.scripts = "dispatch/db/workers/" + dialect.name;
         this.source = new DriverManagerDataSource(
-                dialect == Dialect.SQLITE
+                dialect == Dialects.SQLITE
                         ? "jdbc:sqlite:" + folder.resolve(System.nanoTime() + ".db")
                         : PostgresqlServer.shared().createDatabase(),
                 PostgresqlServer.USER,

@@ -12,8 +12,8 @@ import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.Dialect;
-import dev.dispatch.grid.sql.WaitListener;
+import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.grid.sql.session.WaitListener;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,7 @@ public abstract class SimulatedTable implements FencedTable {
     /** Only tells its name. */
     static final Database UNCONNECTED = new Database(
             new SingleConnectionDataSource(),
-            Dialect.POSTGRESQL,
+            Dialects.POSTGRESQL,
             "The simulated store",
             WorkerSchema.names("simulation"));
 

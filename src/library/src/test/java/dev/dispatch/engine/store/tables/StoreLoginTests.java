@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.sql.ConnectionPool;
 import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.sql.pool.ConnectionPool;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import java.io.IOException;

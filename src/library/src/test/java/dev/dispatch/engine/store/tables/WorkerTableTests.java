@@ -14,7 +14,7 @@ import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.Tombstone.Cause;
 import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.ApplicationDatabase;
+import dev.dispatch.grid.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

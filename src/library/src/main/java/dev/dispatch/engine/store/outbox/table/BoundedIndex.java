@@ -3,7 +3,7 @@ package dev.dispatch.engine.store.outbox.table;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.outbox.table.DeadRowScanner.LiveRows;
-import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.dialect.Dialects;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
@@ -42,7 +42,7 @@ final class BoundedIndex extends OutboxIndex {
     private final NavigableSet<Position> workers = new TreeSet<>();
 
     BoundedIndex(JdbcTemplate jdbc, LiveRows live) {
-        super(Dialect.POSTGRESQL, jdbc);
+        super(Dialects.POSTGRESQL, jdbc);
         this.jdbc = jdbc;
         this.live = live;
     }

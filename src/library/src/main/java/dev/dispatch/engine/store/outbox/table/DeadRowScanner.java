@@ -3,8 +3,8 @@ package dev.dispatch.engine.store.outbox.table;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.table.OutboxIndex.Position;
 import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.sql.dialect.Dialects;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +116,7 @@ public final class DeadRowScanner {
         T result = table.read(live, queries);
         long end = nanoTime.getAsLong();
         boolean needsScan = live != null || end - start >= SLOW_READ.toNanos();
-        if (needsScan && !isScanning && end - nextScanAt >= 0 && database.dialect() == Dialect.POSTGRESQL) {
+        if (needsScan && !isScanning && end - nextScanAt >= 0 && database.dialect() == Dialects.POSTGRESQL) {
             isScanning = true;
             thread.execute(this::scanAndPause);
         }

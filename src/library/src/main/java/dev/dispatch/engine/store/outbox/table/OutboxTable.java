@@ -7,8 +7,9 @@ import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.Dialect;
-import dev.dispatch.grid.sql.PostgresqlDialect;
 import dev.dispatch.grid.sql.StatementPipeline;
+import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.grid.sql.dialect.PostgresqlDialect;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -101,7 +102,7 @@ public final class OutboxTable {
                 .sorted(Comparator.comparingLong(OutboxReceipt::id))
                 .map(row -> new Object[] {row.id(), row.createdAt(), row.name(), Objects.requireNonNull(rows.get(row))})
                 .toList();
-        if (dialect == Dialect.POSTGRESQL) {
+        if (dialect == Dialects.POSTGRESQL) {
             PostgresqlDialect.addWithoutScan(
                     pipeline,
                     DELETE_ARRAYS,

@@ -1,5 +1,6 @@
-package dev.dispatch.grid.sql;
+package dev.dispatch.grid.sql.dialect;
 
+import dev.dispatch.grid.sql.Dialect;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.regex.Pattern;

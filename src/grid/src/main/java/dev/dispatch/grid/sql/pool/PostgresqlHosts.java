@@ -1,8 +1,11 @@
-package dev.dispatch.grid.sql;
+package dev.dispatch.grid.sql.pool;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
+import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.dialect.PostgresqlDialect;
+import dev.dispatch.grid.sql.session.PostgresqlStatements;
 import java.net.URLEncoder;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -1,4 +1,4 @@
-package dev.dispatch.grid.sql;
+package dev.dispatch.grid.sql.session;
 
 import java.sql.Connection;
 import java.sql.SQLException;

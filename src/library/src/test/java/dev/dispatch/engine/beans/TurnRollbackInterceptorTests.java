@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.beans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.dispatch.grid.sql;
+package dev.dispatch.grid.sql.pool;
 
 import com.zaxxer.hikari.HikariCredentialsProvider;
 import com.zaxxer.hikari.HikariDataSource;

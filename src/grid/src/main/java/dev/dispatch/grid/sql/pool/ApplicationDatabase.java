@@ -1,5 +1,11 @@
-package dev.dispatch.grid.sql;
+package dev.dispatch.grid.sql.pool;
 
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.sql.TableNames;
+import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.grid.sql.dialect.LoginRefusal;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
@@ -172,12 +178,12 @@ public final class ApplicationDatabase {
     private static Dialect dialect(DatabaseMetaData database) throws SQLException {
         String product = database.getDatabaseProductName();
         return switch (product) {
-            case "PostgreSQL" -> Dialect.POSTGRESQL;
+            case "PostgreSQL" -> Dialects.POSTGRESQL;
             // Each of the two drivers also connects to the other server
             case "MySQL", "MariaDB" ->
-                database.getDatabaseProductVersion().contains("MariaDB") ? Dialect.MARIADB : Dialect.MYSQL;
-            case "H2" -> Dialect.H2;
-            case "SQLite" -> Dialect.SQLITE;
+                database.getDatabaseProductVersion().contains("MariaDB") ? Dialects.MARIADB : Dialects.MYSQL;
+            case "H2" -> Dialects.H2;
+            case "SQLite" -> Dialects.SQLITE;
             default ->
                 throw new StoreException(
                         "dispatch.store.type=application: workers can be kept in PostgreSQL, MySQL, MariaDB, H2 or SQLite, not in "

@@ -1,4 +1,4 @@
-package dev.dispatch.grid.sql;
+package dev.dispatch.grid.sql.session;
 
 import dev.dispatch.grid.time.Alarm;
 import java.sql.Connection;

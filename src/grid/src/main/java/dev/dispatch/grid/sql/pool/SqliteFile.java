@@ -1,7 +1,9 @@
-package dev.dispatch.grid.sql;
+package dev.dispatch.grid.sql.pool;
 
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.Terms;
+import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.StoreException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

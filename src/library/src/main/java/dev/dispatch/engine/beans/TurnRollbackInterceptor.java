@@ -1,5 +1,6 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.beans;
 
+import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;

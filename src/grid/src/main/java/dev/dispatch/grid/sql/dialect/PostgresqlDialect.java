@@ -1,5 +1,11 @@
-package dev.dispatch.grid.sql;
+package dev.dispatch.grid.sql.dialect;
 
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.StatementPipeline;
+import dev.dispatch.grid.sql.Upsert;
+import dev.dispatch.grid.sql.session.PostgresqlStatements;
+import dev.dispatch.grid.sql.session.StoreJdbcTemplate;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,8 @@
-package dev.dispatch.grid.sql;
+package dev.dispatch.grid.sql.pool;
 
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.dialect.Dialects;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.regex.Pattern;
@@ -23,13 +26,13 @@ public final class EmbeddedDatabaseCheck {
 
     /** {@code isOnlyConnection} says that the store and the application are known to share one connection. */
     static void warn(Dialect dialect, Connection connection, boolean isOnlyConnection) throws SQLException {
-        if (dialect == Dialect.H2
+        if (dialect == Dialects.H2
                 && INTERRUPTIBLE.matcher(connection.getMetaData().getURL()).lookingAt()) {
             log.warn(
                     "{} is a file that H2 closes if a turn is interrupted while it reads; begin its URL with jdbc:h2:async: instead",
                     ApplicationDatabase.PLACE);
         }
-        if (dialect == Dialect.SQLITE && !isOnlyConnection && Sqlite.defersLocks(connection)) {
+        if (dialect == Dialects.SQLITE && !isOnlyConnection && Sqlite.defersLocks(connection)) {
             log.warn(
                     "{} is SQLite, where a transaction that reads and then writes fails if the store writes in between; add transaction_mode=IMMEDIATE to its URL",
                     ApplicationDatabase.PLACE);
@@ -40,7 +43,7 @@ public final class EmbeddedDatabaseCheck {
     public static void warnOfJournalMode(Database database) {
         String fileWithoutWal =
                 "SELECT 1 FROM pragma_journal_mode, pragma_database_list WHERE name = 'main' AND file <> '' AND journal_mode <> 'wal'";
-        if (database.dialect() == Dialect.SQLITE
+        if (database.dialect() == Dialects.SQLITE
                 && database.place.equals(ApplicationDatabase.PLACE)
                 && !database.query(jdbc -> jdbc.queryForList(fileWithoutWal)).isEmpty()) {
             log.warn(
@@ -53,7 +56,7 @@ public final class EmbeddedDatabaseCheck {
      * Whether a connection holds the write lock after a commit: SQLite's driver begins the next transaction at once.
      */
     public static boolean keepsWriteLock(Dialect dialect, Connection connection) throws SQLException {
-        return dialect == Dialect.SQLITE
+        return dialect == Dialects.SQLITE
                 && !connection.getAutoCommit()
                 && !connection.isReadOnly()
                 && !Sqlite.defersLocks(connection);

@@ -1,4 +1,4 @@
-package dev.dispatch.grid.sql;
+package dev.dispatch.grid.sql.pool;
 
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.Terms;

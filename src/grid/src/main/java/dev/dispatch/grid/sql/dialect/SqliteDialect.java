@@ -1,5 +1,8 @@
-package dev.dispatch.grid.sql;
+package dev.dispatch.grid.sql.dialect;
 
+import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.StatementPipeline;
+import dev.dispatch.grid.sql.Upsert;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

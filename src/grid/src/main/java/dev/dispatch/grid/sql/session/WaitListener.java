@@ -1,4 +1,4 @@
-package dev.dispatch.grid.sql;
+package dev.dispatch.grid.sql.session;
 
 /**
  * Learns when a thread waits for the database: for a connection, a statement or a commit. The waiting thread calls it.

@@ -1,4 +1,4 @@
-package dev.dispatch.grid.sql;
+package dev.dispatch.grid.sql.pool;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

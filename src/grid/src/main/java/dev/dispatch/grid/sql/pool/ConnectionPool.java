@@ -1,8 +1,9 @@
-package dev.dispatch.grid.sql;
+package dev.dispatch.grid.sql.pool;
 
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.StoreLocation;
+import dev.dispatch.grid.sql.OwnConnections;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
