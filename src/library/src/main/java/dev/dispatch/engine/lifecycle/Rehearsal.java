@@ -103,7 +103,7 @@ public final class Rehearsal {
     }
 
     private Exchange.Answer exchange(List<TurnResult> results) {
-        Exchange.Request oneTurn = Exchange.Request.of(Set.of(process), 1, Option.AWAITS_CALLS);
+        Exchange.Request oneTurn = Exchange.Request.of(Set.of(process), 1, Option.AWAITS_COMMANDS);
         Placement here = new Placement(process, "", clock.instant());
         Exchange exchange =
                 new Exchange(here, process, "", oneTurn, nextToken, TurnResults.of(results), new long[0], EPOCH);

@@ -52,13 +52,13 @@ import org.springframework.util.ErrorHandler;
 
 /**
  * Keeps the rosters of this instance in line with the store. The store is the truth, and the rosters are a replicated
- * cache of it. Calls and turns change only a roster, and this loop then writes those changes to the database.
+ * cache of it. Commands and turns change only a roster, and this loop then writes those changes to the database.
  *
  * <p>One thread runs {@link #loadAndSave} again and again, for all kinds. It has four jobs:
  *
  * <ol>
- *   <li><b>Save.</b> A call that has changed a roster {@linkplain #requestSave requests a save}, and its caller waits.
- *       The next step {@linkplain #save saves} all such rosters in one transaction, and then acknowledges the calls.
+ *   <li><b>Save.</b> A command that has changed a roster {@linkplain #requestSave requests a save}, and its caller waits.
+ *       The next step {@linkplain #save saves} all such rosters in one transaction, and then acknowledges the commands.
  *   <li><b>Review.</b> About once a second, and after each change of the cluster, a step first {@linkplain #review
  *       reviews} all rosters of this instance. It unloads stale rosters, saves the changes that nobody waits for, and
  *       loads missing rosters. A cold start and a failover are such reviews.
@@ -285,7 +285,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     }
 
     /**
-     * Saves all waiting rosters in one transaction. This is a group commit: the calls that arrive during one
+     * Saves all waiting rosters in one transaction. This is a group commit: the commands that arrive during one
      * transaction share the next. Returns false if the save was refused.
      */
     private boolean saveWaiting(Permit permit) {
@@ -352,7 +352,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
 
     /** Tells all that wait for a committed save: its rosters, the callers, and the targets of its follow-ups. */
     private void announceSave(Map<RosterId, RosterCheckpoint> checkpoints, Permit permit, long start) {
-        List<Acknowledgment> calls = new ArrayList<>();
+        List<Acknowledgment> callers = new ArrayList<>();
         Set<WorkerId> followUpTargets = new HashSet<>();
         checkpoints.forEach((id, saved) -> {
             // The roster learns that it is saved, and releases the turns that have waited for that. If this command
@@ -363,25 +363,25 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
                 lostRows.saved(id, saved.workers().get(saved.workers().size() - 1));
             }
             if (saved.acknowledgments().isEmpty()) {
-                // Saves for calls do not prolong a shutdown, because other instances may never stop calling
+                // Saves for commands do not prolong a shutdown, because other instances may never stop sending them
                 extendStopTimeout();
             }
-            calls.addAll(saved.acknowledgments());
+            callers.addAll(saved.acknowledgments());
             saved.mail()
                     .followUps()
                     .forEach(followUp -> followUpTargets.add(followUp.row().workerId()));
         });
         // The callers return now. For a Workers.call, the acknowledgment carries the reply of the worker
-        acknowledgments.send(calls);
+        acknowledgments.send(callers);
         if (!followUpTargets.isEmpty()) {
             followUpListener.accept(followUpTargets);
         }
         recordProgress();
-        delay.afterSave(start, calls.size());
+        delay.afterSave(start, callers.size());
     }
 
     /**
-     * Saves the rosters that have unsaved changes. Each batch takes the waiting rosters along, so a call waits for one
+     * Saves the rosters that have unsaved changes. Each batch takes the waiting rosters along, so a command waits for one
      * batch at most.
      */
     private void saveInBatches(Map<RosterId, Summary> summaries, Permit permit) {
@@ -447,7 +447,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
      * interval, and whenever the member list has a new epoch.
      *
      * <p>This is the store's part of a failover. Hazelcast promotes the backups of a lost instance, but such a backup
-     * may have missed a change. So a roster takes no turns and no calls until it was compared in the new epoch. Most
+     * may have missed a change. So a roster takes no turns and no commands until it was compared in the new epoch. Most
      * rosters pass, and keep the results that were not saved yet.
      *
      * @return whether the store has gone back in time, as after a restore. The next save of the affected rosters is a
@@ -619,7 +619,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
             hasLastSaveBegun = false;
         }
         saveInBatches(unsaved, permit);
-        saveWaiting(permit); // other instances still make calls
+        saveWaiting(permit); // other instances still send commands
         return hasLastSaveBegun && belowTarget.isEmpty();
     }
 
@@ -700,14 +700,14 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
 
     /**
      * Pauses the loop while other tests use the same database. A paused loop applies, deletes and restores no rows, but
-     * still saves calls.
+     * still saves commands.
      */
     public void setPaused(boolean paused) {
         isPaused = paused;
         requestReview();
     }
 
-    // What calls and turns ask
+    // What commands and turns ask
 
     @Override
     public Instances instances() {

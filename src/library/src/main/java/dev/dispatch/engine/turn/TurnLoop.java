@@ -300,9 +300,9 @@ public final class TurnLoop<S> {
             // Workers that are suspected of crashing instances run one at a time, so the next crash shows the culprit
             case TAKES_SUSPECT -> link.hasDueSuspect() && !links.runsSuspect();
             case AWAITS_STORE -> kind.settings().awaitStore();
-            // A turn must not act on a state that a crash can undo. So it waits for the save of the call that has set
+            // A turn must not act on a state that a crash can undo. So it waits for the save of the command that has set
             // its state, unless the store is away
-            case AWAITS_CALLS -> committer != null && committer.outage() == null;
+            case AWAITS_COMMANDS -> committer != null && committer.outage() == null;
             case ONLY_CALLED -> !phase.takesScheduledTurns() && !phase.isEnding();
             case RECORDS_ATTEMPTS -> kind.isRecurring();
             case SKIPS_BACKLOG -> skipsBacklog;

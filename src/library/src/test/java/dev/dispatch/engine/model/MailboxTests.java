@@ -91,7 +91,7 @@ class MailboxTests {
 
     private List<WorkerSnapshot> exchange(int limit, TurnResult... results) {
         Exchange.Request request = Exchange.Request.of(Set.of(process), limit, option -> switch (option) {
-            case TAKES_SUSPECT, AWAITS_CALLS -> true;
+            case TAKES_SUSPECT, AWAITS_COMMANDS -> true;
             case REWINDS_AFTER_MERGE -> !hasOlderMember;
             default -> false;
         });

@@ -104,7 +104,7 @@ class WorkerRosterTests {
                                     case IN_MINORITY -> isOutnumbered;
                                     case TAKES_SUSPECT -> takesSuspect;
                                     case AWAITS_STORE -> awaitsStore;
-                                    case AWAITS_CALLS -> awaitsCalls;
+                                    case AWAITS_COMMANDS -> awaitsCalls;
                                     default -> false;
                                 })
                                 : null,

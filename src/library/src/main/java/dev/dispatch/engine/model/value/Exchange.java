@@ -108,7 +108,7 @@ public record Exchange(
              * The store answers. So a turn waits for the save of the command that has set its state, and of a backlog
              * of its own follow-ups.
              */
-            AWAITS_CALLS,
+            AWAITS_COMMANDS,
             /** The application starts or stops. So the owner handles only the mailboxes in which a caller waits. */
             ONLY_CALLED,
             /** The store gets each attempt before it begins. So a load can tell a job's lost run from a missed one. */
@@ -136,7 +136,7 @@ public record Exchange(
                     limit,
                     applies.test(Option.TAKES_SUSPECT),
                     applies.test(Option.AWAITS_STORE),
-                    applies.test(Option.AWAITS_CALLS),
+                    applies.test(Option.AWAITS_COMMANDS),
                     applies.test(Option.ONLY_CALLED),
                     applies.test(Option.RECORDS_ATTEMPTS),
                     applies.test(Option.SKIPS_BACKLOG),
