@@ -58,6 +58,7 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -87,14 +88,15 @@ import org.springframework.util.function.SingletonSupplier;
  * One instance of an application in its cluster. This class builds the parts of the instance, starts them and stops
  * them. Thread-safe.
  *
- * <p>Spring calls the public steps in the order in which they stand here:
+ * <p>Spring calls these steps, in this order:
  *
  * <ol>
  *   <li>{@link #add} for each kind, while the application creates its beans.
  *   <li>{@link #start}, before the executors and the web server of the application start, so that those can use
  *       workers.
- *   <li>{@link #takeTurnsWhenReady}. Scheduled turns begin only when the whole application is ready, because they run
- *       its code.
+ *   <li>{@link #takeTurnsWhenReady}, after the executors have started.
+ *   <li>{@link #awaitWorkers}, before the runners of the application.
+ *   <li>{@link #onReady}. Scheduled turns begin only now, because they run the code of the application.
  *   <li>{@link #announceStop}, as soon as the application begins to close.
  *   <li>{@link #endTurns}, after the web server has stopped, and while the executors that turns may use still work.
  *   <li>{@link #stop}, after those executors, because their last tasks may use workers.
@@ -162,9 +164,11 @@ public final class Engine {
     private volatile @Nullable TaskThread background;
 
     private volatile boolean isRunning;
-    private volatile boolean isAdmitted;
     private volatile boolean isStopped;
     private volatile boolean needsRestart;
+
+    /** Whether the start no longer waits for the workers. */
+    private volatile boolean isWaitOver;
 
     /** True from {@link #takeTurnsWhenReady} until {@link #endTurns}. */
     private volatile boolean mayTakeTurns;
@@ -196,7 +200,7 @@ public final class Engine {
     // ---- Start
 
     /**
-     * Joins the cluster, and waits until the workers can be used. No scheduled turn runs yet.
+     * Joins the cluster, and waits a limited time until the workers can be used. No scheduled turn runs yet.
      *
      * @throws StartRefusedException if the settings do not fit the store or the cluster, or the process stops meanwhile
      */
@@ -208,20 +212,20 @@ public final class Engine {
         if (CurrentTransaction.mayBeReactive(application.getBeanFactory())) {
             declared.values().forEach(KindClient::expectReactiveTransactions);
         }
-        DispatchProperties properties = settings.properties();
         startup.during(() -> {
-            openStore(properties); // on this thread, because it can create beans of the application
+            openStore(settings.properties()); // on this thread, because it can create beans of the application
             ShutdownShield.start(() -> {
                 try {
+                    DispatchProperties properties = settings.bindAgain();
                     startMember(properties);
                     startKinds(properties);
                     joinCluster();
-                } catch (RuntimeException e) {
+                } catch (RuntimeException | Error e) {
                     undoStart();
                     throw e;
                 }
                 isRunning = true;
-                awaitAdmissionBriefly();
+                awaitWorkersOrGiveUp();
                 warmUp();
                 enlistJobs();
             });
@@ -256,8 +260,9 @@ public final class Engine {
     }
 
     /**
-     * Starts the Hazelcast member, and claims a name. The member is a lite member: it reaches the rosters of the
-     * others, but holds none itself. So the cluster loses nothing if one of the next steps refuses the start.
+     * Starts the Hazelcast member, and claims a name. If a cluster is running, the member joins it as a lite member,
+     * which reaches the rosters of the others but holds none itself. So the cluster loses nothing if one of the next
+     * steps refuses the start.
      */
     private void startMember(DispatchProperties properties) {
         startup.waitsFor(
@@ -270,15 +275,11 @@ public final class Engine {
                 declared.values().stream().<WorkerKind<?>>map(KindClient::kind).toList();
         HazelcastInstance hazelcast = memberSetup.start(properties, password, own, membership);
         try {
+            NameClaims claims = new NameClaims(hazelcast, password, properties, List.of());
+            InstantSource clusterClock = ClusterClock.of(hazelcast, properties);
             member = new GridMember(
-                    new NameClaims(hazelcast, password, properties, List.of()),
-                    ClusterClock.of(hazelcast, properties),
-                    failures.get(),
-                    // With a store, this instance may act only while the member list in the store names it
-                    membership.isPresent() ? membership.get()::permits : () -> PermitSource.ALWAYS,
-                    () -> ownLoops().allMatch(TurnLoop::isIdle),
-                    this::onMemberEvent);
-        } catch (RuntimeException e) {
+                    claims, clusterClock, failures.get(), this::permits, this::isIdle, this::onMemberEvent);
+        } catch (RuntimeException | Error e) {
             hazelcast.shutdown();
             throw e;
         }
@@ -288,8 +289,16 @@ public final class Engine {
     }
 
     /**
+     * With a store, an instance may act only while it has a <em>permit</em>: the member list in the store must name it.
+     * So only one side of a network split goes on.
+     */
+    private PermitSource permits() {
+        return membership.isPresent() ? membership.get().permits() : PermitSource.ALWAYS;
+    }
+
+    /**
      * Starts the turn loop of each kind, and the loop that loads and saves all kinds. They must run before rosters
-     * arrive, or the turns in those rosters would be late. Calls are accepted from here on.
+     * arrive, or the turns in those rosters would be late. The {@code Workers} beans work from here on.
      */
     private void startKinds(DispatchProperties properties) {
         startup.waitsFor(() -> "the cluster to accept this instance and its kinds");
@@ -302,7 +311,10 @@ public final class Engine {
                 .findAny()
                 .map(any -> ClusterMonitor.start(
                         hazelcast(), any.replicas(), clock, failures.get().of("cluster-watch")));
-        monitor.ifPresent(cluster -> kinds.values().forEach(kind -> kind.start(cluster)));
+        runningOwnKinds().forEach(kind -> {
+            kind.open();
+            kind.start(monitor.orElseThrow());
+        });
         store.ifPresent(opened -> {
             monitor.ifPresent(cluster -> cluster.subscribe(opened.commitLoop()::requestReview));
             opened.start();
@@ -398,7 +410,7 @@ public final class Engine {
                 OutageDrain.INTERVAL));
     }
 
-    /** An instance that has never held rosters has nothing to save. A last save would only wait, and log an error. */
+    /** Stops what a failed start has started. It skips the last save, which would only wait, and log an error. */
     private void undoStart() {
         leaveCluster();
         store.ifPresent(WorkerStore::abort);
@@ -406,29 +418,22 @@ public final class Engine {
         closeStore();
     }
 
-    /** Gives up after a while, so that the web server starts and can report what is wrong. */
-    private void awaitAdmissionBriefly() {
+    /**
+     * Waits for the workers, but gives up without a permit, so that the web server starts and can report the reason.
+     */
+    private void awaitWorkersOrGiveUp() {
         try {
-            tryAdmission();
+            awaitPermitAndLoad();
         } catch (StartRefusedException e) {
             stopInOrder();
             throw e;
         }
     }
 
-    /** Keeps the runners of the application, and its readiness, waiting until this instance can use its workers. */
-    public void awaitAdmission() {
-        if (background != null) {
-            startup.during(() -> ShutdownShield.start(() -> {
-                while (!isAdmitted) {
-                    tryAdmission();
-                }
-            }));
-        }
-    }
-
-    /** Waits for the permit, for the promotion if one is due, and for the load. Returns early without a permit. */
-    private void tryAdmission() {
+    /**
+     * Waits for the permit, for the promotion if one is due, and for the load. Returns early if the permit times out.
+     */
+    private void awaitPermitAndLoad() {
         startup.waitsFor(() -> {
             String reason = gate().closedReason();
             return "permission to act" + (reason == null ? "" : ". " + reason);
@@ -442,7 +447,7 @@ public final class Engine {
             drain().awaitJoined();
             store.ifPresent(this::awaitLoaded);
         }
-        isAdmitted = true;
+        isWaitOver = true;
     }
 
     /** Waits until all rosters are loaded, so that an {@code ApplicationRunner} finds all its workers. */
@@ -451,9 +456,8 @@ public final class Engine {
         opened.awaitLoaded();
         // Other instances may still load: all workers after a full stop, or their share of a new kind
         long start = System.nanoTime();
-        while ((state() == Instance.State.JOINING || opened.status().isProgressing(System.nanoTime()))
-                && System.nanoTime() - start < LOAD_TIMEOUT.toNanos()
-                && (state() != Instance.State.DRAINED || gate().hasEnoughInstances())
+        while (System.nanoTime() - start < LOAD_TIMEOUT.toNanos()
+                && mayOthersLoad(opened)
                 && !kinds.values().stream().allMatch(kind -> kind.rosters().wereLoaded())) {
             // If the others cannot load all workers, they need the heap of this instance
             kinds.values().forEach(kind -> kind.onHeapShortage(drain()::allowPromotion));
@@ -461,7 +465,16 @@ public final class Engine {
         }
     }
 
-    /** Only for an instance that waits for its promotion. Any other instance already has its rosters, or gets none. */
+    /** False if the store is away, or if this instance holds no rosters and too few others run. */
+    private boolean mayOthersLoad(WorkerStore opened) {
+        return (state() == Instance.State.JOINING || opened.status().isProgressing(System.nanoTime()))
+                && (state() != Instance.State.DRAINED || gate().hasEnoughInstances());
+    }
+
+    /**
+     * Loads the classes that turns need while this instance waits for its promotion, so that its first turns are not
+     * late.
+     */
     private void warmUp() {
         if (state() == Instance.State.JOINING && gate().isOpen()) {
             try {
@@ -520,6 +533,20 @@ public final class Engine {
         }
     }
 
+    /**
+     * Keeps the runners of the application, and its readiness, waiting until this instance has a permit and its
+     * workers.
+     */
+    public void awaitWorkers() {
+        if (background != null) {
+            startup.during(() -> ShutdownShield.start(() -> {
+                while (!isWaitOver) {
+                    awaitPermitAndLoad();
+                }
+            }));
+        }
+    }
+
     public void onReady() {
         if (mayTakeTurns) {
             takeTurns();
@@ -530,7 +557,7 @@ public final class Engine {
         if (!turnsAreWaiting) {
             return;
         }
-        if (!isAdmitted && !gate().permit().isGranted()) {
+        if (!isWaitOver && !gate().permit().isGranted()) {
             // The engine itself keeps the application from getting ready
             var unused = background().schedule(this::onReadinessTimeout, READINESS_TIMEOUT);
         } else {
@@ -561,8 +588,8 @@ public final class Engine {
     }
 
     /**
-     * Hands the rosters over to the instances that stay, and ends the turns. Calls still work afterwards, and so do the
-     * messages that their callers wait for.
+     * Hands the rosters over to the instances that stay, and ends the turns. The {@code Workers} beans still work
+     * afterwards, and so do the messages that their callers wait for.
      */
     public void endTurns() {
         ShutdownShield.stop(() -> {
@@ -612,7 +639,10 @@ public final class Engine {
         }
     }
 
-    /** Refuses calls, saves for the last time, and leaves the cluster. The engine cannot start again. */
+    /**
+     * Makes the {@code Workers} beans refuse, saves for the last time, and leaves the cluster. The engine cannot start
+     * again.
+     */
     public void stop() {
         ShutdownShield.stop(this::stopInOrder);
     }
@@ -628,18 +658,25 @@ public final class Engine {
         if (settings.isCallerOnly()) {
             store.ifPresent(WorkerStore::abort); // it holds no rosters, so it has nothing to save
         }
+        // Tells the others that this instance leaves. If it is the last active one, it first resumes a drained instance
         member().handover().prepareLastSave();
         stopKinds();
         leaveCluster();
-        closeStore(); // last, because each new member list needs a report of this instance while it holds data
+        // The store closes last. While this instance holds rosters, the others need its heartbeat in the store to agree
+        // on a new member list
+        closeStore();
     }
 
-    /** Turns must have ended, because they may make calls. */
+    /**
+     * Refuses all further commands, stops the loops, and saves for the last time. Turns must have ended, because they
+     * may send commands.
+     */
     private void stopKinds() {
         foreignKinds.ifPresent(ForeignKinds::stop);
         kinds.values().forEach(kind -> kind.client().refuse("This instance is stopping, and accepts no more calls"));
         forwarding.shutdownNow();
-        kinds.values().forEach(RunningKind::stop); // waits for running calls, because the last save must contain them
+        kinds.values()
+                .forEach(RunningKind::stop); // waits for running commands, because the last save must contain them
         monitor.ifPresent(ClusterMonitor::stop);
         store.ifPresent(WorkerStore::stop); // the last save
         kinds.values().forEach(RunningKind::close);
@@ -653,7 +690,7 @@ public final class Engine {
                 leaving.announceStop();
                 leaving.leave();
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             log.warn("Could not leave the cluster gracefully; this instance stops anyway", e);
         }
         Optional.ofNullable(shared).ifPresent(parts -> parts.events().close());
@@ -708,11 +745,15 @@ public final class Engine {
     // ---- What the shared parts ask about the kinds
 
     private Stream<RunningKind> runningOwnKinds() {
-        return kinds.values().stream().filter(RunningKind::hasBean);
+        return declared.keySet().stream().map(kinds::get).filter(Objects::nonNull);
     }
 
     private Stream<TurnLoop<?>> ownLoops() {
         return runningOwnKinds().map(RunningKind::loop);
+    }
+
+    private boolean isIdle() {
+        return ownLoops().allMatch(TurnLoop::isIdle);
     }
 
     private List<Delay> ownDelays() {

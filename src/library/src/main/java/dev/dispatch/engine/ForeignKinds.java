@@ -95,6 +95,7 @@ final class ForeignKinds {
         RunningKind kind = kinds.get(description.name());
         if (kind == null) {
             kind = new RunningKind(new Client(description, shared.clock()), shared);
+            kind.open(); // first, because other threads use the kinds in the map
             kinds.put(kind.name(), kind);
             kind.start(watch);
         }

@@ -93,7 +93,7 @@ public final class RunningKind {
     volatile Duration keepEnded;
 
     /**
-     * Builds the parts, and lets the client accept calls.
+     * Builds the parts, and starts nothing yet.
      *
      * @throws StartRefusedException if the settings or the existing states of the kind do not fit this instance
      */
@@ -158,7 +158,6 @@ public final class RunningKind {
                 ? Optional.empty()
                 : Optional.of(new RosterMerges(rosters, List::of, shared.failures()).listenTo(hazelcast));
         shared.pauses().subscribe(kind.name(), this::setPause);
-        client.open(replicas, shared.calls());
     }
 
     private static Executor newExecutor(WorkerKind<?> kind) {
@@ -176,6 +175,11 @@ public final class RunningKind {
         factory.setDaemon(true); // a turn that ignores its interrupt must not keep the process
         return new ThreadPoolExecutor(
                 0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
+    }
+
+    /** Lets the client accept calls. */
+    void open() {
+        client.open(replicas, shared.calls());
     }
 
     /** Starts the loop. It maintains the rosters of this instance and answers callers, but takes no scheduled turns. */

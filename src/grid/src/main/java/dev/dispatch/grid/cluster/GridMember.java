@@ -160,6 +160,7 @@ public final class GridMember implements AutoCloseable {
     /** Ends the remaining threads and the member, also after a failed start. */
     @Override
     public void close() {
+        liveness.stop();
         handover.abort();
         drain.abort();
         hazelcast.shutdown();

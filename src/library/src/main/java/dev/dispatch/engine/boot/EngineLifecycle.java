@@ -42,7 +42,7 @@ final class EngineLifecycle
 
     @Override
     public void run(ApplicationArguments arguments) {
-        engine.awaitAdmission();
+        engine.awaitWorkers();
     }
 
     @Override

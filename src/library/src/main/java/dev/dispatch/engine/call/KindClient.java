@@ -271,7 +271,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
     }
 
     @Override
-    public Optional<KindPause> pause() {
+    public Optional<KindPause> kindPause() {
         return Optional.ofNullable(pause);
     }
 

@@ -60,7 +60,7 @@ public interface KindConnection<S> extends RosterClient {
     }
 
     /** Empty while the kind runs. */
-    default Optional<KindPause> pause() {
+    default Optional<KindPause> kindPause() {
         return Optional.empty();
     }
 

@@ -65,9 +65,10 @@ import org.slf4j.LoggerFactory;
  * <p>The name of a worker decides which roster holds it, and any instance of the cluster may own that roster. So each
  * method that changes a worker encodes its arguments, builds a command, and passes the command to
  * {@link KindConnection#change}. In an application, that method retries until the owner has run the command and the
- * backups have it. With a store, it also waits until the {@code CommitLoop} of the owner has saved the change. A
- * retried command keeps its id, by which the roster deduplicates it. At the owner, {@link CommandHandler} applies the
- * command by the rules of {@code WorkerLifecycle}.
+ * backups have it. With a store, it also waits until the {@code CommitLoop} of the owner has saved the change;
+ * {@code dispatch.store.acknowledge} says what happens if the store is away. A retried command keeps its id, by which
+ * the roster deduplicates it. At the owner, {@link CommandHandler} applies the command by the rules of
+ * {@code WorkerLifecycle}.
  *
  * <p>No method here runs a turn. A command only makes a turn or a message due, and the {@code TurnLoop} of the owner
  * runs it.
@@ -153,8 +154,10 @@ public class KindWorkers<S> implements Workers<S> {
                 firstChunk.add(worker);
             }
         }
+        // Other callers must not get the memory of the chunks that are not sent yet. So hold it, and release it by
+        // chunk
         long reserved = reserve(names, bytes);
-        long held = Math.max(0, reserved - CHUNK_BYTES); // for the chunks after the one that is being sent
+        long held = Math.max(0, reserved - CHUNK_BYTES);
         rosters.hold(held);
 
         long enlisted = 0;
@@ -256,7 +259,7 @@ public class KindWorkers<S> implements Workers<S> {
     }
 
     private void requireNotPaused() {
-        rosters.pause().ifPresent(pause -> {
+        rosters.kindPause().ifPresent(pause -> {
             throw new WorkersUnavailableException(
                     "The kind %s has been paused since %s, so the message is not sent; resume the kind in the console"
                             .formatted(pause.kind(), pause.at()),
@@ -413,7 +416,10 @@ public class KindWorkers<S> implements Workers<S> {
 
     // ---- Changes that belong to a commit
 
-    /** These changes become rows of the outbox in the caller's transaction. The owner applies them after the commit. */
+    /**
+     * These changes follow the caller's transaction. If it is on the database of the store, they become rows of the
+     * outbox, which the owner applies after the commit.
+     */
     @Override
     public OnCommit<S> onCommit() {
         return onCommit;
@@ -425,7 +431,7 @@ public class KindWorkers<S> implements Workers<S> {
         return new DeferredChanges.AfterTurn<>(this, turn);
     }
 
-    // ---- Reads. They ask the owner of the roster, which has the latest state, and not the store
+    // ---- Reads. They ask the roster, which has the latest state. Only an ended worker may need the store
 
     @Override
     public Optional<Status<S>> find(String name) {

@@ -101,7 +101,7 @@ record KindsController(KindLookup kinds) {
                 rosters.stream().mapToLong(RosterOverview::paused).sum(),
                 settings.timeout().toMillis(),
                 rosters.stream().mapToLong(RosterOverview::running).sum(),
-                client.pause().isPresent()
+                client.kindPause().isPresent()
                         ? 0
                         : rosters.stream().mapToLong(RosterOverview::overdue).sum(),
                 settings.keepEnded().toMillis(),

@@ -35,7 +35,7 @@ record PausesController(KindLookup kinds, Supplier<KindPauses> pauses, Supplier<
     ServerResponse list(ServerRequest request) {
         Http.parameters(request);
         return Http.json(kinds.all().get().values().stream()
-                .flatMap(client -> client.pause().stream())
+                .flatMap(client -> client.kindPause().stream())
                 .map(this::describe)
                 .toList());
     }

@@ -85,7 +85,7 @@ public final class CommandHandler {
 
     /**
      * Runs a command whose caller waits until the store has the change. A turn that would start from the new state
-     * waits for that save too, so it never acts on a change that a crash could still undo.
+     * waits for that save too, unless the store is away. So it does not act on a change that a crash could still undo.
      */
     public int runAwaited(IntSupplier command) {
         try {

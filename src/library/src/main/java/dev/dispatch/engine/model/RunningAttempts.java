@@ -22,8 +22,9 @@ import java.util.UUID;
 import java.util.function.BinaryOperator;
 
 /**
- * Decides how each attempt that a roster has handed out ends. Every exchange brings results, the tokens that its sender
- * still runs, and the list of living processes. From these, an attempt ends in one of three ways:
+ * Decides how each attempt that a roster has handed out ends. Every exchange brings results, and the tokens that its
+ * sender still runs. That of the owner also lists the living processes. From these, an attempt ends in one of three
+ * ways:
  *
  * <ul>
  *   <li>Its result arrives. It counts only if it has the token of the worker's present attempt.

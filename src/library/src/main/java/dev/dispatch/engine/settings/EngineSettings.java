@@ -52,6 +52,7 @@ public final class EngineSettings {
     private final TestEnvironment test;
     private final StoreType storeType;
     private final ConfigurableEnvironment environment;
+    private final DispatchProperties properties;
     private final boolean isCallerOnly;
 
     /** @throws InvalidSettingsException if a setting is invalid */
@@ -64,12 +65,17 @@ public final class EngineSettings {
         if (test.isIsolated()) {
             environment.getPropertySources().addFirst(new MapPropertySource("dispatchTest", isolation(test)));
         }
-        var unused = properties(); // refuses an invalid setting early
+        properties = bindAgain();
         isCallerOnly = LibrarySetting.CALLER_ONLY.valueIn(environment);
     }
 
-    /** Binds the present values, because a bean of the application may have set one since the last call. */
+    /** The values from the time when the application created the engine. The store uses these. */
     public DispatchProperties properties() {
+        return properties;
+    }
+
+    /** The present values, because a bean may have found out since, for example, where the other members are. */
+    public DispatchProperties bindAgain() {
         return bind(environment, "dispatch", DispatchProperties.class).get();
     }
 

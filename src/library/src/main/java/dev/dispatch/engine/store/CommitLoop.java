@@ -57,8 +57,9 @@ import org.springframework.util.ErrorHandler;
  * <p>One thread runs {@link #loadAndSave} again and again, for all kinds. It has four jobs:
  *
  * <ol>
- *   <li><b>Save.</b> A command that has changed a roster {@linkplain #requestSave requests a save}, and its caller waits.
- *       The next step {@linkplain #save saves} all such rosters in one transaction, and then acknowledges the commands.
+ *   <li><b>Save.</b> A command that has changed a roster {@linkplain #requestSave requests a save}, and its caller
+ *       waits. The next step {@linkplain #save saves} all such rosters in one transaction, and then acknowledges the
+ *       commands.
  *   <li><b>Review.</b> About once a second, and after each change of the cluster, a step first {@linkplain #review
  *       reviews} all rosters of this instance. It unloads stale rosters, saves the changes that nobody waits for, and
  *       loads missing rosters. A cold start and a failover are such reviews.
@@ -381,8 +382,8 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     }
 
     /**
-     * Saves the rosters that have unsaved changes. Each batch takes the waiting rosters along, so a command waits for one
-     * batch at most.
+     * Saves the rosters that have unsaved changes. Each batch takes the waiting rosters along, so a command waits for
+     * one batch at most.
      */
     private void saveInBatches(Map<RosterId, Summary> summaries, Permit permit) {
         Map<RosterId, Long> rows = new TreeMap<>();

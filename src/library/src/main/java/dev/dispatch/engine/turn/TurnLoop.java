@@ -68,9 +68,9 @@ import org.springframework.util.ErrorHandler;
  * {@linkplain #fetchForCallers fetched} ahead of a backlog, and its {@linkplain #publishEvents reply} goes out after
  * the result is saved.
  *
- * <p>A failover reschedules nothing. Each exchange names the processes of the cluster, and the roster ends the attempts
- * of all others, so their turns are due again; see {@link #checkMembers}. A graceful stop moves the loop through its
- * {@linkplain Phase phases}.
+ * <p>A failover reschedules nothing. The owner's exchanges name the processes of the cluster, and the roster ends the
+ * attempts of all others, so their turns are due again; see {@link #checkMembers}. A graceful stop moves the loop
+ * through its {@linkplain Phase phases}.
  *
  * <p>One thread runs all {@linkplain #step steps}, so the fields need no lock. Any thread may call the other methods
  * that are not private, because they pass their work to that thread. Durations use {@code Math.abs}, because the wall
@@ -300,7 +300,8 @@ public final class TurnLoop<S> {
             // Workers that are suspected of crashing instances run one at a time, so the next crash shows the culprit
             case TAKES_SUSPECT -> link.hasDueSuspect() && !links.runsSuspect();
             case AWAITS_STORE -> kind.settings().awaitStore();
-            // A turn must not act on a state that a crash can undo. So it waits for the save of the command that has set
+            // A turn must not act on a state that a crash can undo. So it waits for the save of the command that has
+            // set
             // its state, unless the store is away
             case AWAITS_COMMANDS -> committer != null && committer.outage() == null;
             case ONLY_CALLED -> !phase.takesScheduledTurns() && !phase.isEnding();
@@ -420,8 +421,8 @@ public final class TurnLoop<S> {
     }
 
     /**
-     * Each exchange leaves a watcher in its roster. Through it, the roster wakes this loop when a command changes what
-     * is due. Its methods run on the partition thread.
+     * Each exchange of the owner leaves a watcher in its roster. Through it, the roster wakes this loop when a command
+     * changes what is due. Its methods run on the partition thread.
      *
      * <p>The roster keeps the watcher until the next exchange. So the watcher must not refer to the exchange, which
      * holds all results.

@@ -82,7 +82,7 @@ class KindPauseInClusterTests {
 
         jdbc.execute("ALTER TABLE dispatch_cluster ADD CONSTRAINT refusal CHECK (name <> 'paused kind: devices')");
         assertThat(post(after, "devices/pause", "ada", "{}")).hasStatus(503);
-        assertThat(EngineInternals.kind(after, "devices").pause()).isEmpty();
+        assertThat(EngineInternals.kind(after, "devices").kindPause()).isEmpty();
 
         jdbc.update("DELETE FROM dispatch_cluster WHERE name = 'paused kind: wallets'");
         awaitAllHandled(after);

@@ -8,10 +8,12 @@ import static org.awaitility.Awaitility.await;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.boot.EngineInternals;
 import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.HookedApplication;
 import dev.dispatch.fixtures.InstanceBuilder;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
@@ -198,6 +200,18 @@ class EngineBoundaryTests {
                 .hasMessageContaining("Twin is taken");
 
         await().until(() -> EngineInternals.instances(first).memberIds().size() == 1);
+    }
+
+    @Test
+    void errorDuringTheStartEndsTheMember() {
+        for (String step : List.of("Instances.<init>", "GridMember.join")) {
+            InstanceBuilder failing = application().beans(HookedApplication.when(step, "getCluster", () -> {
+                throw new NoClassDefFoundError("Missing");
+            }));
+
+            assertThatThrownBy(failing::run).hasRootCauseInstanceOf(NoClassDefFoundError.class);
+            await().until(() -> FreePorts.isFree(dispatch.port()));
+        }
     }
 
     private InstanceBuilder application() {

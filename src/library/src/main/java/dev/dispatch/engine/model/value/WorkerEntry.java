@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  *   <li>Give it a place in {@code RowCodec}. The compiler finds the calls of the constructor, and
  *       {@code WorkerEntryTests} checks the rest of these two steps.
  *   <li>Set it in the transitions of {@code WorkerLifecycle}.
- *   <li>If it must survive a restart, add a column to {@code store.WorkerColumn}, and let the transition call
+ *   <li>If it must survive a restart, add a column to {@code WorkerColumn}, and let the transition call
  *       {@code nextVersion} and {@code changes.save}. Leave {@link #fingerprint} alone: it covers the version, and
  *       replicas of an older release must compute the same marks.
  * </ol>
  *
  * @param state as the application encodes it; a roster never decodes it
- * @param version rises with each change, and decides a merge; normally the time of the last change
+ * @param version decides a merge. It rises with each result and command, and is normally the time of the last one
  * @param lastDueAt the deadline of the last committed turn; {@link #NO_TURN} before the first
  * @param tookMillis the duration of the last attempt that had a result
  * @param crashes how many attempts in a row have ended in a crash; see {@code WorkerLifecycle.crash}
