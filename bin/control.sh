@@ -1,5 +1,5 @@
-# The commands of bin/cluster to centers that are already running: status, drain, resume and stop. They work whoever has started
-# the centers. bin/cluster sources this file after common.sh and pids.sh.
+# The commands of bin/cluster to centers that are already running: status, drain, resume and stop. They work no matter who
+# started the centers. bin/cluster sources this file after common.sh and pids.sh.
 # shellcheck shell=bash disable=SC2154  # bin/cluster sets the cities and the limits, and pids.sh the ports
 
 # --- The commands

@@ -17,13 +17,13 @@ public class DispatchApplication {
     private static final String SETTINGS =
             "classpath:dispatch/,optional:file:./;optional:file:./config/;optional:file:./config/*/";
 
-    /** Spring builds the beans, which join the cluster and open the store. Then the patrol and the web server start. */
+    /** Spring builds the beans, which join the cluster and open the store. Then the turns and the web server start. */
     public static void main(String[] args) {
         Workarounds.prepareJvm(args);
         SpringApplication application = new SpringApplication(DispatchApplication.class);
         application.setDefaultProperties(Map.of("spring.config.location", SETTINGS));
         application.addListeners(new ExitOnBrokenLiveness());
-        Workarounds.run(application, args);
+        Workarounds.run(application, args); // application.run, with a log and a shutdown hook of our own
     }
 
     /** Ends a process that is no longer a member of its cluster. */

@@ -19,7 +19,6 @@ import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.settings.DispatchProperties;
 import java.time.InstantSource;
-import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.logging.LoggingSystem;
@@ -37,9 +36,9 @@ class MemberConfiguration {
 
     /** Other packages add their data structures with a {@link MemberConfigCustomizer}. */
     @Bean
-    Config hazelcastConfig(DispatchProperties properties, List<MemberConfigCustomizer> customizers) {
+    Config hazelcastConfig(DispatchProperties properties, ObjectProvider<MemberConfigCustomizer> customizers) {
         return MemberConfig.of(properties, null, config -> {
-            customizers.forEach(customizer -> customizer.customize(config));
+            customizers.orderedStream().forEach(customizer -> customizer.customize(config));
             GridMember.configure(config);
         });
     }

@@ -1,4 +1,7 @@
-/** What a center adds to an instance of the engine: its console, its figures and its takeovers. */
+/**
+ * Forms the cluster of centers; begin with {@code MemberConfiguration}. {@link Centers} knows the other centers, with
+ * their addresses, their figures and their takeovers.
+ */
 @NullMarked
 package dev.dispatch.center.cluster;
 

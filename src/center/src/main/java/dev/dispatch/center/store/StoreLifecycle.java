@@ -17,6 +17,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.stereotype.Component;
 
 /**
@@ -27,6 +28,7 @@ import org.springframework.stereotype.Component;
  * the center then.
  */
 @Component
+@DependsOn("rosterMerges") // which must follow splits and merges while a slow database opens
 class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean {
     private static final Logger log = LoggerFactory.getLogger(StoreLifecycle.class);
 

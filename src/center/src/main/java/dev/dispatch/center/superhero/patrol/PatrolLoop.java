@@ -48,8 +48,8 @@ import org.springframework.util.ErrorHandler;
  *   <li>A {@linkplain #report report} tells the cluster what has happened here, once a second.
  * </ul>
  *
- * <p>There is no code for a failover. Each beat asks Hazelcast which rosters this center owns now, and a roster that is
- * new here is due at once. A missed or repeated beat does no harm, because each roster checks its deadlines itself.
+ * <p>A failover needs no special step. Each beat asks Hazelcast which rosters this center owns now, and a roster that
+ * is new here is due at once. A missed or repeated beat does no harm, because each roster checks its deadlines itself.
  */
 @Component
 class PatrolLoop {

@@ -44,7 +44,8 @@ import org.springframework.util.ErrorHandler;
  * <p>A browser subscribes to the topic of each {@link Section} on its page. All viewers of a section share one
  * {@link Broadcast}, so the center renders the section once, however many people watch. Heroes change all the time, so
  * the center does not push each change. It renders the watched sections again periodically, and pushes the parts that
- * differ. After a change such as a new hero or a lost center, it does so early. {@link RefreshRate} limits the cost.
+ * differ. After a change such as a lost center, or a new hero in a small cluster, it does so early. {@link RefreshRate}
+ * limits the cost.
  *
  * <p>A client may only subscribe to existing topics, up to a limit. Any other subscription, and any SEND, gets an ERROR
  * frame and a disconnect.
