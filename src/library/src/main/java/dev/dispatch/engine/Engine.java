@@ -622,7 +622,10 @@ public final class Engine {
         }
     }
 
-    /** Gives the running turns some time, and interrupts the rest. Other instances repeat interrupted turns at once. */
+    /**
+     * Gives the running turns some time, 10 s by default, and interrupts the rest. Other instances repeat interrupted
+     * turns at once.
+     */
     private void awaitRunningTurns() {
         Duration timeout = settings.stopTimeout();
         // With too few instances, rosters accept no results, so the turns would be repeated anyway

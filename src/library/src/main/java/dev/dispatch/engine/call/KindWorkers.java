@@ -228,7 +228,8 @@ public class KindWorkers<S> implements Workers<S> {
     /**
      * Sends a message that names this caller, and waits for the reply. The owner pushes the reply when the worker has
      * received the message; with a store, it does so after the save of the new state. If the push gets lost, the
-     * {@link ReplyWaiter} asks the roster.
+     * {@link ReplyWaiter} gets the reply from the roster, which it asks a few times a second. The message itself need
+     * not be saved before the worker receives it, because the caller waits for the save of the result.
      */
     @Override
     public S call(String name, WorkerMessage<S> message) {

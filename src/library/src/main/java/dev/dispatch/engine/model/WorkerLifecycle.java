@@ -76,7 +76,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>Add an {@link Event} and its method here. {@link #pause} is a short example.
  *   <li>Call the method from {@link CommandHandler}, which must deduplicate the command.
  *   <li>Add a {@code WorkerCommand} like {@code ControlWorkers}, and register its type in {@code WorkerProtocol}.
- *   <li>Send that command from {@code KindWorkers}.
+ *   <li>Add a method with a default to {@code Workers}, and send the command from {@code KindWorkers}.
+ *   <li>An older instance cannot run the command. So add a {@code ProtocolFeature}, and send the command only while all
+ *       instances know that feature.
  * </ol>
  *
  * <p>In all methods, {@code slot} is the worker's index in {@link EntryColumns}, and {@code entry} must be the present
@@ -262,13 +264,13 @@ final class WorkerLifecycle {
 
     /**
      * Commits the last turn or message of a worker, and removes the worker, so its name is free again. The next save
-     * writes its end. This is how a one-time worker ends.
+     * writes its end. A result has this outcome only if the worker has called {@code Turn.finish}.
      */
     void finish(int slot, WorkerEntry entry, TurnResult result, long now) {
         Event.FINISH.check(entry, ENDED);
         commitTurn(slot, entry, result, Roster.NEVER, now);
         changes.saveLater(slot);
-        remove(slot, Tombstone.Cause.FALLEN, now);
+        remove(slot, Tombstone.Cause.FALLEN, now); // the released name for an end by the worker itself
     }
 
     private void commitTurn(int slot, WorkerEntry entry, TurnResult result, long dueAt, long now) {

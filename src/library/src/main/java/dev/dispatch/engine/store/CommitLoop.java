@@ -314,7 +314,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     private boolean save(Collection<RosterId> ids, Permit permit) {
         long start = nanoTime.getAsLong();
         // A checkpoint has the changes of a roster since its last save. A roster answers only when its backups have
-        // those changes too. So the store is never ahead of a backup that takes over after a crash
+        // those changes too. So a backup that takes over after a crash is rarely behind the store, and need not load
         Map<RosterId, RosterCheckpoint> checkpoints = backlog.next(ids, some -> takeCheckpoints(some, Map.of()));
         while (!checkpoints.isEmpty()) {
             // If an instance was lost meanwhile, Hazelcast may have returned checkpoints that no backup has
@@ -571,7 +571,9 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         if (isPaused) {
             return;
         }
-        // A page of a pass follows the saves of a review, so that it has no rows which are applied already
+        // Wake-up calls can get lost, so the relay also passes over the whole outbox, page by page. It reads a page
+        // only
+        // after the saves of a review, because those delete the rows that are applied already
         if (isReview && relay.untilPass() == 0) {
             nextReview.shortenTo(relay.continuePass(owned.findMarks(rosters.own(), permit), requests));
         }
@@ -597,8 +599,8 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     // Stop
 
     /**
-     * One step of a graceful shutdown. Returns true when the store has all changes that the rosters had when the last
-     * save began.
+     * One step of a graceful shutdown, which gives up after 15 s without progress. Returns true when the store has all
+     * changes that the rosters had when the last save began.
      *
      * <p>The last save covers the rosters of other instances, too. Their owner may be shutting down at the same time,
      * and this instance may have changed them after the owner's last save.

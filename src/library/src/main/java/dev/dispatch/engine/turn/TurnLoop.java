@@ -294,8 +294,9 @@ public final class TurnLoop<S> {
     private int fetch(RosterLink link, int capacity, boolean skipsBacklog, long now) {
         int limit = link.mayRequestTurns() ? capacity : 0;
         Exchange.Request request = Exchange.Request.of(processes, limit, option -> switch (option) {
-            // After a freeze, this instance must assume that it is on the smaller side of a split. Otherwise a caller's
-            // change here would win the merge against all that the other instances did meanwhile
+            // Without a store, the sides of a split merge later. After a freeze, this instance must assume that it is
+            // on the
+            // smaller side. Otherwise a change here would win that merge against all that the others did meanwhile
             case IN_MINORITY -> isOutnumbered || isSuspended;
             // Workers that are suspected of crashing instances run one at a time, so the next crash shows the culprit
             case TAKES_SUSPECT -> link.hasDueSuspect() && !links.runsSuspect();
@@ -503,7 +504,8 @@ public final class TurnLoop<S> {
      * If turns wait for connections, one call at a time can still run, because calls have their own lane at the pool.
      */
     private boolean mayCallExceedCapacity() {
-        // Calls also pull overdue turns forward, and those would use up the capacity for good
+        // A called worker first takes its own overdue turn. Without the budget, such turns would fill the capacity, and
+        // the backlog would never get any
         return executor.hasSpareThread()
                 && !links.servesCaller()
                 && (callBudget.isAvailable() || !links.hasSkippedBacklog());
