@@ -392,8 +392,7 @@ public final class Engine {
      * deferred until it {@linkplain #takeTurns takes turns}. It is promoted at once only if the cluster needs it.
      */
     private void joinCluster() {
-        overview = new Overview(
-                hazelcast(), instances(), member().aloneCheck(), store, membership.map(MembershipService::directory));
+        overview = new Overview(hazelcast(), instances(), member().aloneCheck(), store, membership);
         drain().deferPromotion();
         member().join();
         membership.ifPresent(MembershipService::allowResets);
@@ -773,7 +772,7 @@ public final class Engine {
     }
 
     private boolean isListed(UUID process) {
-        return membership.map(service -> service.directory().isListed(process)).orElse(true);
+        return membership.map(service -> service.isListed(process)).orElse(true);
     }
 
     // ---- For Spring's phases, the health and the console

@@ -22,7 +22,6 @@ import dev.dispatch.grid.cluster.GridMember;
 import dev.dispatch.grid.member.CompactType;
 import dev.dispatch.grid.member.MemberConfig;
 import dev.dispatch.grid.member.MemberStarter;
-import dev.dispatch.grid.member.network.InstanceDirectory;
 import dev.dispatch.grid.member.tls.PasswordKey;
 import dev.dispatch.grid.member.transport.Transport;
 import dev.dispatch.grid.registry.RosterMergePolicy;
@@ -81,7 +80,7 @@ final class MemberSetup {
                 kinds.stream().map(KindDirectory.Description::of).toList(),
                 kinds.stream().flatMap(kind -> kind.jobNames().stream()).collect(Collectors.toSet()),
                 membership);
-        return starter.start(config, properties, password, directory(membership));
+        return starter.start(config, properties, password, membership.orElse(null));
     }
 
     Config config(
@@ -89,7 +88,7 @@ final class MemberSetup {
             List<KindDirectory.Description> kinds,
             Set<String> jobs,
             Optional<MembershipService> membership) {
-        return MemberConfig.of(properties, directory(membership), config -> {
+        return MemberConfig.of(properties, membership.orElse(null), config -> {
             if (settings.test().isIsolated()) {
                 standAlone(config);
             }
@@ -104,10 +103,6 @@ final class MemberSetup {
             addMapsAndTypes(config, properties.cluster().backups());
             tune(config);
         });
-    }
-
-    private static @Nullable InstanceDirectory directory(Optional<MembershipService> membership) {
-        return membership.map(MembershipService::directory).orElse(null);
     }
 
     private static void addMapsAndTypes(Config config, int backups) {

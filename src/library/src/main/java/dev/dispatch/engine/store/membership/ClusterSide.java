@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  *       be a new instance that reaches only the database.
  * </ul>
  *
- * @param view of this instance, by member id
+ * @param view the members that this instance sees, by their ids
  * @param lite the listed processes that held no data when this instance last saw them
  */
 record ClusterSide(MembershipSnapshot snapshot, Map<UUID, Peer> view, Set<UUID> lite) {

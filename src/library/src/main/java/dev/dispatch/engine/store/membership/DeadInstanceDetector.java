@@ -48,12 +48,12 @@ final class DeadInstanceDetector {
         this.isRunning = isRunning;
     }
 
-    /** Begins anew: while the database was away, no instance could write a heartbeat. */
+    /** Restarts all timeouts, because no instance could write a heartbeat while the database was away. */
     void reset(long now) {
         pulses.replaceAll((process, old) -> new Pulse(old.value(), old.firstReadAt(), now, now, old.hasChanged()));
     }
 
-    /** As of the last {@link #findDead}, by process. */
+    /** What the last {@link #findDead} has seen of the heartbeat of each process. */
     Map<UUID, Pulse> pulses() {
         return Map.copyOf(pulses);
     }
@@ -104,7 +104,9 @@ final class DeadInstanceDetector {
     }
 
     private boolean hasExitedOnThisHost(Identity other, Identity self) {
-        return LocalProcesses.shareHost(other, self) && !isRunning.test(other.pid());
+        return other.host().equals(self.host())
+                && other.pidNamespace().equals(self.pidNamespace())
+                && !isRunning.test(other.pid());
     }
 
     /**

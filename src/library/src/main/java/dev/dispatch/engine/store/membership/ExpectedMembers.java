@@ -36,6 +36,7 @@ final class ExpectedMembers {
         return Set.copyOf(lite);
     }
 
+    /** Expects the members that this instance is about to report as its side. */
     void report(Map<UUID, Peer> members) {
         reported.putAll(members);
         expected.putAll(members);

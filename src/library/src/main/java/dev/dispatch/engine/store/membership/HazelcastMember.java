@@ -24,14 +24,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The Hazelcast member of this instance. Thread-safe. */
+/** Gives the rules of this package the view of the real Hazelcast member, and carries their pings. Thread-safe. */
 final class HazelcastMember implements LocalMember {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * The answer to a ping.
      *
-     * @param actsWithSender see {@link MemberListPermits#actsWith}
+     * @param actsWithSender whether the instance sees the sender, and has no unresolved loss, freeze or eviction
      * @param seenAt the last heartbeat that the instance has written; 0 if it lacks the database, or has stopped
      */
     record Pong(boolean actsWithSender, long seenAt) {}

@@ -8,8 +8,12 @@ import dev.dispatch.engine.store.tables.InstanceTable.Identity;
 import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
 import dev.dispatch.engine.store.tables.MemberList;
 import dev.dispatch.engine.store.tables.PauseTable;
+import dev.dispatch.grid.member.HostName;
 import dev.dispatch.grid.sql.StoreException;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.Collections;
@@ -66,6 +70,23 @@ public final class Heartbeat {
         this.table = table;
         this.detector = new DeadInstanceDetector(isRunning);
         this.nanoTime = nanoTime;
+    }
+
+    /** The heartbeat of a new instance in this process. */
+    static Heartbeat inThisProcess(String cluster, Set<String> kinds, InstanceTable table) {
+        long ownPid = ProcessHandle.current().pid();
+        Identity self = new Identity(UUID.randomUUID(), cluster, kinds, HostName.local(), pidNamespace(), ownPid);
+        return new Heartbeat(self, table, pid -> ProcessHandle.of(pid).isPresent(), System::nanoTime);
+    }
+
+    private static String pidNamespace() {
+        try {
+            // The first namespace has the same number on all machines
+            return Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id"))
+                            .get(0) + " " + Files.readSymbolicLink(Path.of("/proc/self/ns/pid"));
+        } catch (IOException | UnsupportedOperationException e) {
+            return ""; // not Linux
+        }
     }
 
     /** What the last successful beat has read. */

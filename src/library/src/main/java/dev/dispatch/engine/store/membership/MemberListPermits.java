@@ -22,16 +22,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Derives the permit of this instance from the member list and the view. The permit is granted while the instance is
- * listed, sees all listed members, and has read the list since its last freeze. After the loss of a member, only a new
- * epoch grants it again.
+ * Decides whether this instance may act, that is, take turns and accept changes. Its <em>permit</em> to act is granted
+ * while the instance is listed, sees all listed members, and has read the list since its last freeze. After the loss of
+ * a member, only a new epoch grants it again.
  *
- * <p>Otherwise the permit is pending at first, so that calls wait during a quick failover. It is denied when the
- * {@link DenialTimer} expires, or at once after an eviction. Thread-safe, and never blocks.
+ * <p>Otherwise the permit is pending at first, so that calls wait during a quick failover. If that takes more than a
+ * few seconds, the permit is denied, which refuses calls and interrupts turns. After an eviction, it is denied at once.
+ * Thread-safe, and never blocks.
  */
 public final class MemberListPermits implements PermitSource {
 
     private static final long WAITING_STEP_MILLIS = 250;
+
+    /** How long a permit stays pending before it is denied. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(2);
+
+    /**
+     * The same for a side that is about to replace the list. The locks of a frozen instance can delay that by three
+     * seconds.
+     */
+    private static final Duration MAX_TAKEOVER_WAIT = Duration.ofSeconds(5);
+
     private static final Permit LEFT = Permit.denied("This instance has left its cluster");
     private static final Logger log = LoggerFactory.getLogger(MemberListPermits.class);
 
@@ -44,7 +55,6 @@ public final class MemberListPermits implements PermitSource {
     private final LongSupplier nanoTime;
     private final Runnable beatNow;
     private final ExpectedMembers expected = new ExpectedMembers();
-    private final DenialTimer timer = new DenialTimer();
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
@@ -56,8 +66,14 @@ public final class MemberListPermits implements PermitSource {
     /** Null until the database has answered. */
     private @Nullable MembershipSnapshot snapshot;
 
-    /** See {@link Permit#since}; 0 from a loss until the permit is granted again. */
+    /** The {@link Permit#since} of the permit; 0 from a loss until the permit is granted again. */
     private long since;
+
+    /** The {@code nanoTime} from which the wait of a pending permit counts. */
+    private long waitingSince;
+
+    /** Whether the side of this instance was about to replace the list when the wait was last checked. */
+    private boolean couldTakeOver;
 
     private boolean hasLoss;
     private boolean isEvicted;
@@ -86,7 +102,7 @@ public final class MemberListPermits implements PermitSource {
         Duration unnoticed = FreezeDetector.longestSafeFreeze(failureDetection);
         this.maxFreeze = Collections.min(List.of(unnoticed, HeartbeatTimes.MAX_FREEZE_ALONE));
         long now = nanoTime.getAsLong();
-        timer.restart(now);
+        waitingSince = now;
         decision = new Decision(Permit.PENDING, Map.of(), Watchdog.start(now, maxFreeze));
     }
 
@@ -119,7 +135,10 @@ public final class MemberListPermits implements PermitSource {
         update(() -> hasLeft = true);
     }
 
-    /** Learns what a heartbeat has read. Ignores a list that went back in time. */
+    /**
+     * Takes what a heartbeat has read. Ignores a list that is older than the known one, as after a restore of the
+     * database.
+     */
     void accept(MembershipSnapshot read) {
         update(() -> {
             MemberList known = expected.list();
@@ -136,7 +155,10 @@ public final class MemberListPermits implements PermitSource {
         });
     }
 
-    /** Must be called before these members are reported to the database. */
+    /**
+     * Counts the absence of these members as a loss from now on. Call it before they are reported to the database,
+     * because another instance may list them at once.
+     */
     void expect(Map<UUID, Peer> reported) {
         update(() -> expected.report(reported));
     }
@@ -151,7 +173,7 @@ public final class MemberListPermits implements PermitSource {
             isRejoining = false;
             if (isEvicted && hasDroppedData) {
                 isEvicted = false;
-                timer.restart(nanoTime.getAsLong());
+                waitingSince = nanoTime.getAsLong();
             }
         });
         beatNow.run();
@@ -205,7 +227,7 @@ public final class MemberListPermits implements PermitSource {
     private void detectFreezeOrViewChange(Map<UUID, Peer> view, long now) {
         boolean hasNewView = !view.keySet().equals(decision.view().keySet()) && !isRejoining;
         if (hasNewView || decision.watchdog().hasExpired(now)) {
-            timer.restart(now);
+            waitingSince = now;
             beatNow.run();
         }
     }
@@ -240,14 +262,25 @@ public final class MemberListPermits implements PermitSource {
         ClusterSide side = snapshot == null ? null : new ClusterSide(snapshot, view, expected.lite());
         boolean isFresh = snapshot != null && now - snapshot.readAt() < HeartbeatTimes.MAX_GAP.toNanos();
         if (before.isGranted()) {
-            timer.restart(now);
+            waitingSince = now;
         }
-        if (isRejoining || !timer.hasExpired(isFresh ? side : null, now)) {
+        if (isRejoining || !hasWaitedTooLong(isFresh ? side : null, now)) {
             return before.isDenied() ? before : Permit.PENDING;
         }
         return deny(
                 before,
                 side != null && isFresh ? messages.explain(side, hasActed) : DenialMessages.withoutDatabase(side));
+    }
+
+    /** Whether a pending permit must now be denied. {@code side} is null unless the database answers. */
+    private boolean hasWaitedTooLong(@Nullable ClusterSide side, long now) {
+        boolean canTakeOver =
+                side != null && side.hasHalf() && side.snapshot().competitors().isEmpty();
+        if (canTakeOver && !couldTakeOver) {
+            waitingSince = now;
+        }
+        couldTakeOver = canTakeOver;
+        return now - waitingSince >= (canTakeOver ? MAX_TAKEOVER_WAIT : MAX_WAIT).toNanos();
     }
 
     private Permit grant(Permit before) {
@@ -269,7 +302,6 @@ public final class MemberListPermits implements PermitSource {
 
     @Override
     public CompletionStage<Boolean> pingListed() {
-
         Permit before = permit();
         CompletionStage<Boolean> all = CompletableFuture.completedStage(before.isGranted());
         if (before.isGranted()) {

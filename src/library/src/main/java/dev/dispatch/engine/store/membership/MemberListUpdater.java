@@ -2,10 +2,14 @@ package dev.dispatch.engine.store.membership;
 
 import dev.dispatch.engine.store.membership.LocalMember.Peer;
 import dev.dispatch.engine.store.tables.HeartbeatTimes;
+import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
 import dev.dispatch.engine.store.tables.MemberList;
 import dev.dispatch.grid.sql.StoreException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -18,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Changes the member list when members join or are lost. Each instance reports the members of its {@link ClusterSide}
  * in the database. When all of them have reported the same members in one epoch, a compare-and-set makes these members
- * the next list.
+ * the next list. An instance that the others have left out drops its rosters, and joins them again.
  *
  * <p>The view of one instance would not suffice. Hazelcast removes members one at a time, so after a split a view can
  * still contain members of the other side. Not thread-safe.
@@ -28,13 +32,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberListUpdater {
     private static final long MIN_PAUSE_MILLIS = 25;
+    private static final Duration MIN_REJOIN_BACKOFF = Duration.ofMillis(500);
+    private static final Duration MAX_REJOIN_BACKOFF = Duration.ofSeconds(2);
     private static final Logger log = LoggerFactory.getLogger(MemberListUpdater.class);
 
     private final UUID self;
     private final Heartbeat heartbeat;
     private final MemberListPermits permits;
     private final LocalMember member;
-    private final Rejoiner rejoiner;
     private final int minimum;
     private final LongSupplier nanoTime;
 
@@ -50,6 +55,12 @@ public final class MemberListUpdater {
     /** When the list, the view or the report of this instance last changed. */
     private long changedAt;
 
+    /** The epoch at the last attempt to rejoin. A new epoch resets the backoff. */
+    private long rejoinEpoch = -1;
+
+    private long rejoinBackoff;
+    private volatile long rejoinEndedAt;
+
     /** {@code minimum} instances with data are needed to act. */
     public MemberListUpdater(
             Heartbeat heartbeat, MemberListPermits permits, LocalMember member, int minimum, LongSupplier nanoTime) {
@@ -57,7 +68,6 @@ public final class MemberListUpdater {
         this.heartbeat = heartbeat;
         this.permits = permits;
         this.member = member;
-        this.rejoiner = new Rejoiner(permits, member, nanoTime);
         this.minimum = minimum;
         this.nanoTime = nanoTime;
         unchangedSince = changedAt = nanoTime.getAsLong();
@@ -70,7 +80,7 @@ public final class MemberListUpdater {
     public long step() {
         Optional<MembershipSnapshot> read = heartbeat.beat(ClusterSide.processes(member.view()));
         read.ifPresent(permits::accept);
-        // In this order, so that the wait of a minority counts from each loss that the side shows
+        // The side is read first. Otherwise it could show a loss that has not yet restarted the wait of a minority
         ClusterSide side = read.flatMap(permits::side).orElse(null);
         trackChanges(read.map(MembershipSnapshot::list).orElse(list));
         try {
@@ -103,12 +113,15 @@ public final class MemberListUpdater {
         hadLoss = hasLoss;
     }
 
-    /** Returns whether it has tried to write a list. {@code side} is null during a rejoin. */
+    /**
+     * Reports the side of this instance, and replaces the list once all members agree. Returns whether it has tried to
+     * write a list. {@code side} is null during a rejoin.
+     */
     private boolean update(MembershipSnapshot read, @Nullable ClusterSide side) {
         if (!read.list().equals(permits.list())) {
             return restore(read, permits.list());
         }
-        if (side == null || rejoiner.rejoinIfNeeded(side) || !needsNewList(side)) {
+        if (side == null || rejoinIfNeeded(side) || !needsNewList(side)) {
             report(read, Map.of());
             return false;
         }
@@ -151,6 +164,62 @@ public final class MemberListUpdater {
         }
     }
 
+    /** Time in which the database did not answer does not count, because no other side could change the list then. */
+    private boolean isUnchangedFor(MembershipSnapshot read, Duration time) {
+        return time.isZero()
+                || Math.min(read.readAt() - unchangedSince, read.readAt() - read.answersSince()) >= time.toNanos();
+    }
+
+    private void replace(MembershipSnapshot read, MemberList next) {
+        heartbeat.table.compareAndSet(heartbeat.self.cluster(), read.list().epoch(), next);
+    }
+
+    /**
+     * Brings an instance that is not listed back into the cluster: it drops its rosters, and joins the listed
+     * instances. Nothing is merged. A failed attempt is repeated with backoff. Returns whether this instance needs to
+     * rejoin.
+     */
+    private boolean rejoinIfNeeded(ClusterSide side) {
+        // A side with a listed member will replace the list or lose that member, so it stays together until then
+        boolean isNeeded = permits.isEvicted()
+                || (!side.hasListedMember()
+                        && side.missing().stream().anyMatch(process -> mayAnswer(side.snapshot(), process)));
+        boolean isFirst = side.snapshot().list().epoch() != rejoinEpoch;
+        if (isNeeded && !member.isLeaving() && (isFirst || nanoTime.getAsLong() - rejoinEndedAt >= rejoinBackoff)) {
+            rejoinEpoch = side.snapshot().list().epoch();
+            rejoinBackoff =
+                    isFirst ? MIN_REJOIN_BACKOFF.toNanos() : Math.min(2 * rejoinBackoff, MAX_REJOIN_BACKOFF.toNanos());
+            rejoin(side.snapshot());
+        }
+        return isNeeded;
+    }
+
+    /**
+     * Whether it is worth trying to join a process. A process without a heartbeat since the start of this one has
+     * probably crashed. Each attempt leaves the present cluster, so attempts would only separate the new instances from
+     * each other.
+     */
+    private static boolean mayAnswer(MembershipSnapshot snapshot, UUID process) {
+        return snapshot.wasSeenAlive(process) && !snapshot.hasOlderVersion(process);
+    }
+
+    private void rejoin(MembershipSnapshot snapshot) {
+        List<UUID> listed = snapshot.livingOutside(Set.of(snapshot.self()));
+        List<InetSocketAddress> addresses = snapshot.rows().values().stream()
+                .filter(row -> listed.contains(row.process()))
+                .map(InstanceRow::address)
+                .filter(Objects::nonNull)
+                .toList();
+        permits.beginRejoin();
+        member.rejoin(addresses).whenComplete((joined, failure) -> {
+            if (failure != null && !member.isLeaving()) {
+                log.warn("Could not join the cluster again; retrying", failure);
+            }
+            rejoinEndedAt = nanoTime.getAsLong();
+            permits.endRejoin(failure == null);
+        });
+    }
+
     /**
      * Repairs the list after the database went back in time, by writing the known list under a higher epoch.
      *
@@ -169,15 +238,5 @@ public final class MemberListUpdater {
                 "{} has lost the member list, as after a restore or a failover; writing it again",
                 heartbeat.table.place());
         return true;
-    }
-
-    /** Time in which the database did not answer does not count, because no other side could change the list then. */
-    private boolean isUnchangedFor(MembershipSnapshot read, Duration time) {
-        return time.isZero()
-                || Math.min(read.readAt() - unchangedSince, read.readAt() - read.answersSince()) >= time.toNanos();
-    }
-
-    private void replace(MembershipSnapshot read, MemberList next) {
-        heartbeat.table.compareAndSet(heartbeat.self.cluster(), read.list().epoch(), next);
     }
 }

@@ -125,7 +125,7 @@ public final class Overview {
     private final Instances instances;
     private final AloneCheck alone;
     private final Optional<WorkerStore> store;
-    private final Optional<DatabaseDirectory> directory;
+    private final Optional<MembershipService> membership;
     private final Departures departures;
 
     /** Answers other instances, and notes their departures, from now on. */
@@ -134,14 +134,13 @@ public final class Overview {
             Instances instances,
             AloneCheck alone,
             Optional<WorkerStore> store,
-            Optional<DatabaseDirectory> directory) {
+            Optional<MembershipService> membership) {
         this.cluster = hazelcast.getCluster();
         this.partitions = hazelcast.getPartitionService().getPartitions();
-
         this.instances = instances;
         this.alone = alone;
         this.store = store;
-        this.directory = directory;
+        this.membership = membership;
         this.departures = new Departures(instances, InstantSource.system());
         cluster.addMembershipListener(departures);
         this.query = new PeerQuery<>(hazelcast, TIMEOUT);
@@ -181,7 +180,7 @@ public final class Overview {
                 inCluster,
                 warning(),
                 store.map(WorkerStore::place).orElse(null),
-                directory.stream()
+                membership.stream()
                         .flatMap(own -> own.others()
                                 .filter(row -> !instances.processes().contains(row.process()))
                                 // Only one side may act, also before the database has recorded the loss of the other

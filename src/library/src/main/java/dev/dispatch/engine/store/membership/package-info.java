@@ -17,7 +17,7 @@
  *       instance replaces the list by compare-and-set. {@link ClusterSide} has the rules: half of the instances may do
  *       that at once, and fewer must wait 10 s.
  *   <li>Each instance reads the new epoch, and its permit is granted again.
- *   <li>{@code CommitLoop}, in {@code save}, compares each roster with the store, and loads the rosters that are stale
+ *   <li>{@code CommitLoop}, in {@code store}, compares each roster with the store, and loads the rosters that are stale
  *       or missing. A roster hands out no turn before that.
  *   <li>{@code TurnLoop}, in {@code turn}, asks the rosters that it now owns for due turns. They include the turns that
  *       the killed instance was running.
@@ -25,9 +25,9 @@
  *
  * <p>No step waits for the {@link Heartbeat} of the killed instance to expire. {@link DeadInstanceDetector} matters
  * when too few listed instances are left, as after a crash of all. If an evicted instance still runs, its
- * {@link Rejoiner} drops its rosters and joins again.
+ * {@link MemberListUpdater} drops its rosters and joins again.
  *
- * <p>{@link MembershipService} starts and stops these parts.
+ * <p>Begin with {@link MembershipService}, which starts and stops these parts.
  */
 @NullMarked
 package dev.dispatch.engine.store.membership;
