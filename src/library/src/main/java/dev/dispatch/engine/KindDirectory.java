@@ -95,7 +95,7 @@ final class KindDirectory {
     List<UUID> processesWith(String kind) {
         return takingTurns()
                 .filter(member -> kindsOf(member).contains(kind))
-                .map(member -> UUID.fromString(member.getAttribute(MemberConfig.PROCESS)))
+                .map(member -> MemberConfig.processOf(member))
                 .toList();
     }
 
@@ -149,7 +149,7 @@ final class KindDirectory {
         Set<Member> members = cluster.getMembers();
         admitted.retainAll(members);
         members.stream()
-                .filter(member -> isListed.test(UUID.fromString(member.getAttribute(MemberConfig.PROCESS))))
+                .filter(member -> isListed.test(MemberConfig.processOf(member)))
                 .forEach(admitted::add);
         return members.stream()
                 .allMatch(member -> admitted.contains(member)

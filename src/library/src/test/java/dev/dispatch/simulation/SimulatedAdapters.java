@@ -98,7 +98,8 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
                 1,
                 () -> instance.member.view.dataMembers().size(),
                 () -> Instance.State.ACTIVE,
-                () -> world.scenario.hasStore() ? instance.store() : PermitSource.ALWAYS);
+                () -> world.scenario.hasStore() ? instance.store() : PermitSource.ALWAYS,
+                false);
         gate.setFreezeCheck(instance::isSuspended);
         gate.closeDuring(instance.merges);
         return gate;

@@ -175,7 +175,7 @@ class ColdStartTests {
         awaitInFile(201);
 
         Path other = Path.of(file + ".other");
-        try (ConnectionPool connections = ConnectionPool.sqlite(other)) {
+        try (ConnectionPool connections = ConnectionPool.sqlite(other, false)) {
             new HeroDatabase(connections, Dialects.SQLITE, other.toString(), "other").migrate();
         }
         replaceFileBy(other);

@@ -101,7 +101,7 @@ class HeroDatabaseTests {
     /** Another center, which has connections of its own. */
     private HeroDatabase center(String cluster) {
         ConnectionPool pool = dialect == Dialects.SQLITE
-                ? ConnectionPool.sqlite(Path.of(url))
+                ? ConnectionPool.sqlite(Path.of(url), false)
                 : ConnectionPool.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
         pools.add(pool);
         return new HeroDatabase(pool, dialect, "the store", cluster);

@@ -42,7 +42,7 @@ class RefusedFileTests {
     @BeforeAll
     static void create(@TempDir Path folder) throws IOException {
         Path file = folder.resolve("heroes.db");
-        try (ConnectionPool pool = ConnectionPool.sqlite(file)) {
+        try (ConnectionPool pool = ConnectionPool.sqlite(file, false)) {
             HeroDatabase database = database(pool, file);
             database.migrate();
             database.runs().open(() -> 0, RULES, 1, true, false);
@@ -65,7 +65,7 @@ class RefusedFileTests {
 
     /** As a center starts just after the last one has stopped. */
     private static void start(Path file) {
-        try (ConnectionPool pool = ConnectionPool.sqlite(file)) {
+        try (ConnectionPool pool = ConnectionPool.sqlite(file, false)) {
             HeroDatabase database = database(pool, file);
             database.migrate();
             database.runs().check(RULES, 1, false);

@@ -57,7 +57,7 @@ class ReleasedStoreTests {
     @BeforeEach
     void open() throws IOException {
         Path file = Files.copy(files.resolve("heroes.sqlite.db"), folder.resolve("heroes.db"));
-        pool = ConnectionPool.sqlite(file);
+        pool = ConnectionPool.sqlite(file, false);
         database = new HeroDatabase(pool, Dialects.SQLITE, file.toString(), "dispatch");
         database.migrate();
         database.runs().open(System::currentTimeMillis, RULES, PARTITIONS, true, false);
@@ -104,7 +104,7 @@ class ReleasedStoreTests {
     /** For a rollback: released versions open their store with Flyway. */
     @Test
     void flywayAcceptsANewStore() {
-        try (ConnectionPool created = ConnectionPool.sqlite(folder.resolve("new.db"))) {
+        try (ConnectionPool created = ConnectionPool.sqlite(folder.resolve("new.db"), false)) {
             new HeroDatabase(created, Dialects.SQLITE, "new", "dispatch").migrate();
 
             assertThat(Flyway.configure()

@@ -111,7 +111,7 @@ public class Drain {
             instances.self().become(State.DRAINED);
         } else if (MemberReset.isEnabled(hazelcast.getConfig())) {
             instances.self().become(State.JOINING);
-            instances.gate().subscribe(this::wake);
+            instances.gate().permits().subscribe(this::wake);
             wake();
         } else if (mayStayLite()) {
             instances.self().become(State.JOINING);

@@ -3,7 +3,6 @@ package dev.dispatch.grid.cluster;
 import dev.dispatch.grid.cluster.checks.FreezeDetector;
 import dev.dispatch.grid.settings.Terms;
 import dev.dispatch.worker.WorkersUnavailableException;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -52,20 +51,13 @@ public class Gate {
     private volatile MergeProgress[] merges = {}; // an array, so that a check allocates no iterator
 
     /**
-     * Creates the gate of an instance that runs workers.
+     * Creates a gate that knows of no freeze and no merge yet.
      *
      * @param dataMembers counts the instances that hold data, so neither drained nor joining ones
-     * @param permits must return its final source before the first {@link #subscribe}
+     * @param permits must return its final source before the first {@link PermitSource#subscribe}
+     * @param isCallerOnly whether this instance never holds workers; it only changes the text of a {@link #shortage}
      */
     public Gate(
-            int minimumInstances,
-            LongSupplier dataMembers,
-            Supplier<Instance.State> ownState,
-            Supplier<PermitSource> permits) {
-        this(minimumInstances, dataMembers, ownState, permits, false);
-    }
-
-    Gate(
             int minimumInstances,
             LongSupplier dataMembers,
             Supplier<Instance.State> ownState,
@@ -96,7 +88,7 @@ public class Gate {
         return hasEnoughInstances() && permit().isGranted() && !isMerging();
     }
 
-    /** See {@link PermitSource#permit}. */
+    /** The present permit, which reflects each loss of a member and each freeze before this call. */
     public Permit permit() {
         return permits.get().permit();
     }
@@ -187,19 +179,9 @@ public class Gate {
         }
     }
 
-    /** See {@link PermitSource#refresh}. */
-    public void refresh() {
-        permits.get().refresh();
-    }
-
-    /** See {@link PermitSource#pingListed}. */
-    public CompletionStage<Boolean> pingListed() {
-        return permits.get().pingListed();
-    }
-
-    /** See {@link PermitSource#subscribe}. */
-    public void subscribe(Runnable listener) {
-        permits.get().subscribe(listener);
+    /** Where the {@link #permit} comes from, for callers that must follow or verify it. */
+    public PermitSource permits() {
+        return permits.get();
     }
 
     private boolean isMerging() {

@@ -126,7 +126,7 @@ public class Instances {
 
     /** The process of this instance. Unlike its id, it stays the same in a merge. */
     public UUID process() {
-        return process(cluster.getLocalMember());
+        return MemberConfig.processOf(cluster.getLocalMember());
     }
 
     public Set<UUID> processes() {
@@ -148,7 +148,7 @@ public class Instances {
                     members.stream().map(Member::getUuid).collect(Collectors.toUnmodifiableSet()),
                     members.stream()
                             .filter(member -> member.getAttribute(MemberConfig.PROCESS) != null)
-                            .map(Instances::process)
+                            .map(MemberConfig::processOf)
                             .collect(Collectors.toUnmodifiableSet()),
                     members.stream().filter(member -> !member.isLiteMember()).count(),
                     ProtocolFeature.knownToAll(members));
@@ -157,16 +157,12 @@ public class Instances {
         return last;
     }
 
-    private static UUID process(Member member) {
-        return UUID.fromString(member.getAttribute(MemberConfig.PROCESS));
-    }
-
     /** Whether this is the id or the process of a present instance that only makes calls. */
     public boolean isCallerOnly(UUID idOrProcess) {
         return cluster.getMembers().stream()
                 .filter(MemberConfig::isCallerOnly)
-                .anyMatch(member ->
-                        member.getUuid().equals(idOrProcess) || process(member).equals(idOrProcess));
+                .anyMatch(member -> member.getUuid().equals(idOrProcess)
+                        || MemberConfig.processOf(member).equals(idOrProcess));
     }
 
     public Optional<Instance> find(UUID id) {

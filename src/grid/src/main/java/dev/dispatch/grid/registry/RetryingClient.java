@@ -1,20 +1,32 @@
 package dev.dispatch.grid.registry;
 
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.core.IndeterminateOperationStateException;
+import com.hazelcast.core.LocalMemberResetException;
 import com.hazelcast.map.EntryProcessor;
+import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.grid.cluster.Gate;
+import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.Terms;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +38,6 @@ import org.jspecify.annotations.Nullable;
 public abstract class RetryingClient implements RosterClient {
     public static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
-    protected final RequestRetrier retrier;
     private final Rosters rosters;
     private final Instances instances;
     private final DispatchProperties properties;
@@ -45,7 +56,6 @@ public abstract class RetryingClient implements RosterClient {
         this.properties = properties;
         this.nanoTime = nanoTime;
         this.parkNanos = parkNanos;
-        this.retrier = new RequestRetrier(rosters, instances, nanoTime, parkNanos);
     }
 
     public Rosters rosters() {
@@ -62,10 +72,6 @@ public abstract class RetryingClient implements RosterClient {
 
     public LongSupplier nanoTime() {
         return nanoTime;
-    }
-
-    public LongConsumer parkNanos() {
-        return parkNanos;
     }
 
     public Gate gate() {
@@ -104,7 +110,7 @@ public abstract class RetryingClient implements RosterClient {
                 gate().confirmChange(ticket);
                 return rosters.submit(key, copy.apply(command));
             };
-            answers.put(key, retrier.await(start, Objects.requireNonNull(sent.get(key)), repeat, Objects::nonNull));
+            answers.put(key, await(start, Objects.requireNonNull(sent.get(key)), repeat, Objects::nonNull));
         });
         gate().confirmChange(ticket);
         return answers;
@@ -119,18 +125,98 @@ public abstract class RetryingClient implements RosterClient {
     protected final <R> Map<Integer, R> query(long start, Set<Integer> keys, RosterQuery<R> query) {
         if (keys.size() == 1) { // takes a fraction of the time
             int key = keys.iterator().next();
-            R answer = retrier.<@Nullable R>await(
+            R answer = this.<@Nullable R>await(
                     start,
                     () -> rosters.submit(key, query),
                     each -> isComplete(start, keys, each == null ? Set.of() : keys));
             return answer == null ? Map.of() : Map.of(key, answer);
         }
-        return retrier.await(
-                start, () -> rosters.submit(keys, query), answers -> isComplete(start, keys, answers.keySet()));
+        return await(start, () -> rosters.submit(keys, query), answers -> isComplete(start, keys, answers.keySet()));
     }
 
     /** Whether no stored roster is missing. */
     protected boolean isComplete(long start, Set<Integer> keys, Set<Integer> answered) {
         return answered.size() == keys.size() || !rosters.areStored();
+    }
+
+    /**
+     * Sends an idempotent request, and waits for the answer. Repeats the request if members leave or do not answer, or
+     * if rosters are not loaded yet, until {@link CallTimes#TIMEOUT} has passed since the {@code nanoTime}
+     * {@code start}.
+     */
+    protected final <R extends @Nullable Object> R await(
+            long start, Supplier<CompletionStage<R>> request, Predicate<R> isLoaded) {
+        return await(start, request.get(), request, isLoaded);
+    }
+
+    /** The same for a request whose first attempt is already {@code sent}. */
+    private <R extends @Nullable Object> R await(
+            long start, CompletionStage<R> sent, Supplier<CompletionStage<R>> request, Predicate<R> isLoaded) {
+        CompletionStage<R> answer = sent;
+        while (true) {
+            long left = Math.max(0, CallTimes.TIMEOUT.toNanos() - (nanoTime.getAsLong() - start));
+            try {
+                R received = answer.toCompletableFuture()
+                        .get(Math.min(left, CallTimes.ATTEMPT_TIMEOUT.toNanos()), TimeUnit.NANOSECONDS);
+                if (isLoaded.test(received)) {
+                    return received;
+                }
+                pause(start, rosters.whyMissing);
+            } catch (ExecutionException e) {
+                requireRetriable(e);
+                if (left == 0) {
+                    throw timedOut(e);
+                }
+                backOff();
+            } catch (TimeoutException e) {
+                if (left <= CallTimes.ATTEMPT_TIMEOUT.toNanos()) {
+                    throw timedOut(e);
+                }
+                // a slow answer to an earlier attempt is as good
+                answer = answer.applyToEither(request.get(), Function.identity());
+                continue;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new WorkersUnavailableException("Interrupted; the request may or may not have been executed", e);
+            }
+            answer = request.get();
+        }
+    }
+
+    private static WorkersUnavailableException timedOut(Exception cause) {
+        return new WorkersUnavailableException(
+                "The cluster did not answer in time; the request may or may not have been executed", cause);
+    }
+
+    /** Waits before a retry. Throws an exception with the message {@code timedOut} if no time is left for one. */
+    protected final void pause(long start, String timedOut) {
+        // before await() times out with a less precise message
+        if (nanoTime.getAsLong() - start > CallTimes.TIMEOUT.toNanos() - CallTimes.ATTEMPT_TIMEOUT.toNanos()) {
+            throw new WorkersUnavailableException(timedOut, null);
+        }
+        backOff();
+    }
+
+    /** Sleeps for the short delay between two attempts. */
+    public void backOff() {
+        parkNanos.accept(RETRY_DELAY.toNanos());
+    }
+
+    /** Throws unless an operation has failed only because members come or go. */
+    public void requireRetriable(Exception e) {
+        if (e.getCause() instanceof HazelcastInstanceNotActiveException) {
+            throw Rosters.leaving(e);
+        }
+        if (e.getCause() instanceof NoDataMemberInClusterException
+                && instances.self().state() != Instance.State.ACTIVE) {
+            throw new WorkersUnavailableException(
+                    instances.gate().shortage() + Terms.of("; resume or start an instance"), null);
+        }
+        boolean membersLeave = e.getCause() instanceof IndeterminateOperationStateException
+                || e.getCause() instanceof LocalMemberResetException
+                || e.getCause() instanceof NoDataMemberInClusterException;
+        if (!membersLeave) {
+            throw new IllegalStateException("A command or query of a roster failed", e.getCause());
+        }
     }
 }

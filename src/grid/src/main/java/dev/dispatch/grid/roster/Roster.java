@@ -209,12 +209,12 @@ public abstract class Roster {
 
     /** The first workers of a query. */
     public Slice select(WorkerQuery query, int limit) {
-        return new RosterSearch(workers, query, workers::snapshot).first(limit);
+        return new RosterSearch(workers, query).first(limit);
     }
 
     /** About every {@code step}-th worker of a query. Counts only a part of the workers. */
     public Slice sample(WorkerQuery query, int step) {
-        return new RosterSearch(workers, query, workers::snapshot).sample(step);
+        return new RosterSearch(workers, query).sample(step);
     }
 
     /**
@@ -277,7 +277,7 @@ public abstract class Roster {
     }
 
     protected final TombstoneColumns tombstoneColumns(Tombstone.Cause cause) {
-        return tombstones.columns(cause);
+        return tombstones.table(cause).columns();
     }
 
     /** Fills a new roster from a snapshot, whose arrays become part of the roster. */
@@ -289,6 +289,6 @@ public abstract class Roster {
     }
 
     protected final void load(Tombstone.Cause cause, TombstoneColumns columns) {
-        tombstones.load(cause, columns);
+        tombstones.table(cause).load(columns);
     }
 }

@@ -4,16 +4,13 @@ import dev.dispatch.grid.roster.Roster.Slice;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
-import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One run of a query over a roster: picks and counts matching workers. {@code snapshot} returns the worker of a slot.
- */
+/** One run of a query over a roster: picks and counts matching workers. */
 final class RosterSearch {
     /** Samples use every tenth slot: sorting all would delay due turns by 20 ms in a roster of 20,000 workers. */
     private static final int SAMPLED = 10;
@@ -22,17 +19,15 @@ final class RosterSearch {
 
     private final WorkerColumns workers;
     private final WorkerQuery query;
-    private final IntFunction<WorkerSnapshot> snapshot;
     private final IntToLongFunction ranks;
     private final @Nullable Found after;
     private final Comparator<Found> order = (a, b) -> compare(a.slot(), b);
     private int matching;
     private int skipped;
 
-    RosterSearch(WorkerColumns workers, WorkerQuery query, IntFunction<WorkerSnapshot> snapshot) {
+    RosterSearch(WorkerColumns workers, WorkerQuery query) {
         this.workers = workers;
         this.query = query;
-        this.snapshot = snapshot;
         this.ranks = query.order().ranks(workers);
         WorkerSnapshot last = query.after();
         this.after =
@@ -68,7 +63,7 @@ final class RosterSearch {
         return new Slice(
                 matching,
                 skipped,
-                found.map(each -> snapshot.apply(each.slot())).toList());
+                found.map(each -> workers.snapshot(each.slot())).toList());
     }
 
     private IntStream selected(int interval) {

@@ -1,6 +1,5 @@
 package dev.dispatch.grid.roster;
 
-import dev.dispatch.grid.roster.RosterSnapshot.TombstoneColumns;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -64,15 +63,7 @@ public final class Tombstones {
         return tables.values().stream().mapToLong(TombstoneTable::bytes).sum();
     }
 
-    TombstoneColumns columns(Tombstone.Cause cause) {
-        return table(cause).columns();
-    }
-
-    void load(Tombstone.Cause cause, TombstoneColumns columns) {
-        table(cause).load(columns);
-    }
-
-    private TombstoneTable table(Tombstone.Cause cause) {
+    TombstoneTable table(Tombstone.Cause cause) {
         return Objects.requireNonNull(tables.get(cause));
     }
 }

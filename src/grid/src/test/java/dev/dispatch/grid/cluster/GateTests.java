@@ -24,7 +24,7 @@ class GateTests {
     private int dataMembers = 2;
     private Instance.State state = Instance.State.ACTIVE;
     private Permit permit = Permit.ALWAYS;
-    private final Gate gate = new Gate(2, () -> dataMembers, () -> state, () -> () -> permit);
+    private final Gate gate = new Gate(2, () -> dataMembers, () -> state, () -> () -> permit, false);
 
     @Test
     void shortageRefusesChangesButKeepsThePermitForReadsAndSaves() {

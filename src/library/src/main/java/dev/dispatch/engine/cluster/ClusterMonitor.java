@@ -76,7 +76,7 @@ public final class ClusterMonitor {
             changedAt = millis();
             polls.wake();
         };
-        client.instances().gate().subscribe(onChange);
+        client.instances().gate().permits().subscribe(onChange);
         member.getCluster().addMembershipListener(new MembershipListener() {
             @Override
             public void memberAdded(MembershipEvent event) {

@@ -134,6 +134,7 @@ final class CommandDelivery {
         if (reply.status() == DurableCommand.Status.NOT_DURABLE) {
             // An instance that is cut off from this one may still have the store, and go on without this change
             return client.gate()
+                    .permits()
                     .pingListed()
                     .thenApply(haveAnswered ->
                             new Outcome(reply, haveAnswered ? "" : "The store is away, and not all instances answer"));
@@ -145,7 +146,7 @@ final class CommandDelivery {
     void awaitBriefly() {
         Copy last = open.peekLast();
         if (last == null) {
-            client.parkNanos().accept(RetryingClient.RETRY_DELAY.toNanos());
+            client.backOff();
             return;
         }
         try {

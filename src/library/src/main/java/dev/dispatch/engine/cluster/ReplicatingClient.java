@@ -7,7 +7,6 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.registry.RequestRetrier;
 import dev.dispatch.grid.registry.RetryingClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
@@ -175,7 +174,7 @@ public class ReplicatingClient extends RetryingClient {
         }
         int missing =
                 keys.stream().filter(key -> !answered.contains(key)).findAny().orElseThrow();
-        String shortage = retrier.<@Nullable String>await(
+        String shortage = this.<@Nullable String>await(
                 start, () -> rosters().submit(missing, new FindHeapShortage()), any -> true);
         if (shortage != null) {
             throw new WorkersUnavailableException(shortage, null);
@@ -195,12 +194,7 @@ public class ReplicatingClient extends RetryingClient {
             if (permit.isDenied() || isLate) {
                 throw new WorkersUnavailableException(permit.reason() + "; " + Gate.REFUSED, null);
             }
-            parkNanos().accept(RETRY_DELAY.toNanos());
+            backOff();
         }
-    }
-
-    /** See {@link RequestRetrier#requireRetriable}. */
-    void requireRetriable(Exception failure) {
-        retrier.requireRetriable(failure);
     }
 }

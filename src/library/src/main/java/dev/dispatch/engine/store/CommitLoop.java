@@ -334,7 +334,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
             if (!(outcome instanceof FencedTable.Rejected rejected)) {
                 // A mark or the epoch is stale. Check the epoch in both cases, because on PostgreSQL a stale mark can
                 // hide a stale epoch
-                instances.gate().refresh();
+                instances.gate().permits().refresh();
                 return false;
             }
             // The database rejects the rows of some workers. They must not block all others, so try again without them

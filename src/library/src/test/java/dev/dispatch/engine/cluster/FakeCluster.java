@@ -84,7 +84,7 @@ public final class FakeCluster {
                 return CompletableFuture.completedFuture(othersAnswerPings);
             }
         };
-        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> permits);
+        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> permits, false);
         when(instances.gate()).thenReturn(gate);
         when(instances.process()).thenReturn(PROCESS);
 

@@ -30,7 +30,7 @@ class MinimumInstancesLogTests {
     @Test
     void coldStartIsNoShortageButADrainedClusterIs(CapturedOutput output) {
         Instances instances = mock(Instances.class, RETURNS_DEEP_STUBS);
-        when(instances.gate()).thenReturn(new Gate(1, () -> 0, () -> state, () -> PermitSource.ALWAYS));
+        when(instances.gate()).thenReturn(new Gate(1, () -> 0, () -> state, () -> PermitSource.ALWAYS, false));
         when(instances.self().state()).then(call -> state);
         MinimumInstancesLog log = new MinimumInstancesLog(instances);
 

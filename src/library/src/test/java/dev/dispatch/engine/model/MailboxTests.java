@@ -332,7 +332,7 @@ class MailboxTests {
         RosterCheckpoint earlier = checkpoint();
         roster.saveLog().reject(List.of(new RejectedWorker("Ada", "too long")));
         RosterCheckpoint without = checkpoint();
-        assertThat(without.mail()).isEqualTo(CheckpointMail.NONE);
+        assertThat(without.mail()).isEqualTo(new CheckpointMail(List.of(), List.of(), List.of(), List.of()));
         roster = copy();
 
         commit(earlierSaveCommitsLate ? earlier : without);

@@ -163,7 +163,8 @@ class WorkerStoreTests {
     private static Instances instances() {
         Instances instances = mock(Instances.class, withSettings().stubOnly());
         when(instances.process()).thenReturn(HERE);
-        when(instances.gate()).thenReturn(new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> PermitSource.ALWAYS));
+        when(instances.gate())
+                .thenReturn(new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> PermitSource.ALWAYS, false));
         return instances;
     }
 

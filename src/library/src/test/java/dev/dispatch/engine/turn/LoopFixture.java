@@ -138,7 +138,7 @@ final class LoopFixture {
     }
 
     TurnLoop<String> start() {
-        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> () -> permit);
+        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> () -> permit, false);
         when(client.gate()).thenReturn(gate);
         when(client.nanoTime()).thenReturn(() -> TimeUnit.MILLISECONDS.toNanos(now - clockStep));
         when(client.instances().clusterTime()).then(call -> now - clockStep);

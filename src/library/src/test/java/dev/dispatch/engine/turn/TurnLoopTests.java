@@ -38,7 +38,6 @@ import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.limits.ExchangeRounds;
 import dev.dispatch.engine.turn.limits.RateLimit;
 import dev.dispatch.engine.turn.observation.KindMetrics;
-import dev.dispatch.engine.turn.observation.RosterEventListener;
 import dev.dispatch.engine.turn.pool.ApplicationPool;
 import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.engine.turn.pool.PoolLimit;
@@ -104,7 +103,7 @@ class TurnLoopTests {
 
     /** A loop with one roster. Its turns run in the test's thread, which an error does not end. */
     private TurnLoop<String> loop(CompletionStage<Map<Integer, SweepReport>> sweep) {
-        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> () -> permit);
+        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> () -> permit, false);
         gate.setFreezeCheck(() -> isSuspended);
         when(client.gate()).thenReturn(gate);
         when(client.nanoTime()).thenReturn(() -> TimeUnit.MILLISECONDS.toNanos(now.toEpochMilli()));
@@ -130,7 +129,7 @@ class TurnLoopTests {
                 metrics,
                 mock(),
                 null,
-                RosterEventListener.NONE);
+                (kind, roster, events) -> {});
         loop.takeTurns();
         return loop;
     }

@@ -68,14 +68,14 @@ public final class HeroRosterClient extends RetryingClient {
 
     /** Reads data outside the rosters, with the same retries as a query. */
     public <R extends @Nullable Object> R await(Supplier<CompletionStage<R>> call) {
-        return retrier.await(nanoTime().getAsLong(), () -> Rosters.guarded(call), any -> true);
+        return await(nanoTime().getAsLong(), () -> Rosters.guarded(call), any -> true);
     }
 
     /** Waits until the store has all changes of a roster that were made since it was at a position. */
     private void awaitSaved(long start, int key, long before) {
         long position = awaitLoaded(start, key, new HeroCommand.FindPosition());
         while (!awaitLoaded(start, key, new HeroCommand.IsSaved(position))) {
-            retrier.pause(start, "The change is made, but the store has not confirmed it yet");
+            pause(start, "The change is made, but the store has not confirmed it yet");
         }
         // a roster that has lost all its copies is loaded again, perhaps without the change
         if (!awaitLoaded(start, key, new HeroCommand.IsSaved(before))) {
@@ -84,7 +84,7 @@ public final class HeroRosterClient extends RetryingClient {
     }
 
     private <R> R awaitLoaded(long start, int key, RosterQuery<R> query) {
-        return retrier.<@Nullable R>await(start, () -> rosters().submit(key, query), Objects::nonNull);
+        return this.<@Nullable R>await(start, () -> rosters().submit(key, query), Objects::nonNull);
     }
 
     private static WorkersUnavailableException reloaded() {

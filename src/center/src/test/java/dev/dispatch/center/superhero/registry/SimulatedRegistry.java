@@ -59,7 +59,7 @@ public final class SimulatedRegistry {
             TurnRules rules,
             DispatchProperties properties) {
         LocalInstance self = stub(LocalInstance.class, Map.of("id", id, "name", () -> ""));
-        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> PermitSource.ALWAYS);
+        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> PermitSource.ALWAYS, false);
         gate.closeDuring(stub(
                 Gate.MergeProgress.class, Map.of("started", merges::getAsInt, "inProgress", merging::getAsBoolean)));
         centers = stub(Instances.class, Map.of("self", () -> self, "gate", () -> gate));

@@ -71,11 +71,7 @@ public final class ConnectionPool extends DelegatingDataSource implements OwnCon
                 : postgresql(String.valueOf(location.url()), settings.username(), settings.password());
     }
 
-    public static ConnectionPool sqlite(Path file) {
-        return sqlite(file, false);
-    }
-
-    private static ConnectionPool sqlite(Path file, boolean isDurable) {
+    public static ConnectionPool sqlite(Path file, boolean isDurable) {
         requireDriver("org.sqlite.JDBC", "dispatch.store.type=sqlite", "org.xerial:sqlite-jdbc");
         DataSource driver = SqliteDriver.dataSource(file, isDurable);
         SqliteFile.createFolder(file);

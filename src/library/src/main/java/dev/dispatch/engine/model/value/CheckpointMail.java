@@ -1,6 +1,7 @@
 package dev.dispatch.engine.model.value;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.MailChange;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import java.util.List;
@@ -14,7 +15,4 @@ import java.util.List;
  * @param followUps in the order in which they must become rows of the outbox
  */
 public record CheckpointMail(
-        List<Envelope> messages, List<RemovedMessage> removed, List<UsedKey> keys, List<FollowUp> followUps) {
-
-    public static final CheckpointMail NONE = new CheckpointMail(List.of(), List.of(), List.of(), List.of());
-}
+        List<Envelope> messages, List<RemovedMessage> removed, List<UsedKey> keys, List<FollowUp> followUps) {}

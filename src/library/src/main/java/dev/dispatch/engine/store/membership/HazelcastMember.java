@@ -50,7 +50,7 @@ final class HazelcastMember implements LocalMember {
     /** {@code reset} completes when the member may be reset. */
     HazelcastMember(HazelcastInstance hazelcast, CompletionStage<MemberReset> reset) {
         this.cluster = hazelcast.getCluster();
-        this.self = process(cluster.getLocalMember());
+        this.self = MemberConfig.processOf(cluster.getLocalMember());
         this.state = new MemberShutdownState(hazelcast);
         this.pings = new PeerQuery<>(hazelcast, TIMEOUT);
         this.reset = reset;
@@ -63,10 +63,6 @@ final class HazelcastMember implements LocalMember {
                 RecordCodec.recordType("dispatch.ping", Ping.class),
                 RecordCodec.recordType("dispatch.pong", Pong.class));
         PeerQuery.answer(config.getUserContext(), Ping.class, ping -> answers.apply(ping.sender()));
-    }
-
-    static UUID process(Member member) {
-        return UUID.fromString(member.getAttribute(MemberConfig.PROCESS));
     }
 
     @Override
@@ -82,7 +78,8 @@ final class HazelcastMember implements LocalMember {
         // rosters
         members.stream()
                 .filter(member -> MemberConfig.haveSameProtocol(member, cluster.getLocalMember()))
-                .forEach(member -> peers.put(member.getUuid(), new Peer(process(member), !member.isLiteMember())));
+                .forEach(member ->
+                        peers.put(member.getUuid(), new Peer(MemberConfig.processOf(member), !member.isLiteMember())));
         View next = new View(members, peers.equals(last.peers()) ? last.peers() : peers);
         view = next;
         return next.peers();

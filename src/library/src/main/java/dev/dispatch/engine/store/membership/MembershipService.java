@@ -195,7 +195,7 @@ public final class MembershipService implements InstanceDirectory {
             long written = member.ask(other.getUuid()).join().seenAt();
             boolean isMissing = written != 0
                     && readNow()
-                            .filter(read -> read.seenAt(HazelcastMember.process(other)) < written)
+                            .filter(read -> read.seenAt(MemberConfig.processOf(other)) < written)
                             .isPresent();
             // Asks again, because an instance that has just stopped has deleted its row
             if (isMissing && member.ask(other.getUuid()).join().seenAt() != 0) {

@@ -5,8 +5,6 @@ import dev.dispatch.engine.model.value.RosterEvents;
 /** Listens to the events of the rosters that this instance owns. */
 @FunctionalInterface
 public interface RosterEventListener {
-    RosterEventListener NONE = (kind, roster, events) -> {};
-
     /**
      * Runs on the thread of the turn loop, so it must not block. The events have replies only if no save will send
      * those replies soon.

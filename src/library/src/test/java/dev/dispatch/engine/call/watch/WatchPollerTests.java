@@ -57,7 +57,7 @@ class WatchPollerTests {
 
     private final String kind = UUID.randomUUID().toString();
     private final ReplicatingClient client = mock();
-    private final Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> PermitSource.ALWAYS);
+    private final Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE, () -> PermitSource.ALWAYS, false);
     private final Watches watches = new Watches(kind, client, () -> this.poller.start());
     private final WatchPoller poller = new WatchPoller(kind, watches, client);
     private final Map<String, Integer> sizes = new ConcurrentHashMap<>();

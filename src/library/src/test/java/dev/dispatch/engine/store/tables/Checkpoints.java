@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 
 /** Makes and commits checkpoints without a roster. */
 public final class Checkpoints {
+    public static final CheckpointMail NO_MAIL = new CheckpointMail(List.of(), List.of(), List.of(), List.of());
+
     private Checkpoints() {}
 
     /** {@link Mark#NONE} for 0. Hashes use all 64 bits. */
@@ -42,7 +44,7 @@ public final class Checkpoints {
 
     static RosterCheckpoint checkpoint(Mark from, List<WorkerSnapshot> workers, List<OutboxReceipt> receipts) {
         return new RosterCheckpoint(
-                from, mark(from.number() + 1), workers, false, List.of(), receipts, CheckpointMail.NONE, List.of());
+                from, mark(from.number() + 1), workers, false, List.of(), receipts, NO_MAIL, List.of());
     }
 
     public static void save(WorkerTable table, Map<RosterId, List<WorkerSnapshot>> workers) {

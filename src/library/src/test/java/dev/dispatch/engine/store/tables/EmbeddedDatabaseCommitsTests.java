@@ -67,7 +67,7 @@ class EmbeddedDatabaseCommitsTests {
         Path file = folder.resolve("workers.db");
         WorkerStore store =
                 stores.store(TestSettings.of("dispatch.store.type=sqlite", "dispatch.store.file=" + file), null);
-        try (ConnectionPool heroes = ConnectionPool.sqlite(file)) {
+        try (ConnectionPool heroes = ConnectionPool.sqlite(file, false)) {
             JdbcTemplate sql = new JdbcTemplate(heroes);
             assertThat(sql.queryForObject("PRAGMA synchronous", Integer.class))
                     .as("NORMAL")

@@ -9,7 +9,6 @@ import static dev.dispatch.fixtures.TestDatabase.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
@@ -134,7 +133,7 @@ class RejectedRowTests {
 
         assertRejectsBob(
                 new RosterCheckpoint(
-                        mark(1), mark(2), workers("Eve"), true, List.of(), List.of(), CheckpointMail.NONE, List.of()),
+                        mark(1), mark(2), workers("Eve"), true, List.of(), List.of(), Checkpoints.NO_MAIL, List.of()),
                 "picky");
     }
 

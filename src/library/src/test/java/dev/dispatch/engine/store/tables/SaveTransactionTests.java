@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
@@ -195,7 +194,7 @@ class SaveTransactionTests {
                         true,
                         List.of("Skipped"),
                         List.of(),
-                        CheckpointMail.NONE,
+                        Checkpoints.NO_MAIL,
                         List.of())));
 
         assertThat(living()).containsExactly("Kept", "Mail", "New", "Other", "Skipped");
