@@ -95,7 +95,7 @@ final class KindDirectory {
     List<UUID> processesWith(String kind) {
         return takingTurns()
                 .filter(member -> kindsOf(member).contains(kind))
-                .map(member -> MemberConfig.processOf(member))
+                .map(MemberConfig::processOf)
                 .toList();
     }
 

@@ -6,6 +6,7 @@ import com.hazelcast.config.ExecutorConfig;
 import com.hazelcast.core.ExecutionCallback;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
+import dev.dispatch.grid.time.Daemons;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Asks other instances one type of question. Each type has its own queue on both sides, so a ping never waits behind
@@ -48,11 +48,10 @@ public final class PeerQuery<Q extends Record, A> {
     private final Executor sender;
 
     public PeerQuery(HazelcastInstance hazelcast, Duration timeout) {
-        CustomizableThreadFactory threads = new CustomizableThreadFactory("peer-query-");
-        threads.setDaemon(true);
         this.hazelcast = hazelcast;
         this.timeout = timeout;
-        this.sender = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
+        this.sender = new ThreadPoolExecutor(
+                0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Daemons.named("peer-query-"));
     }
 
     /** Registers the types of a question and of its answer. */

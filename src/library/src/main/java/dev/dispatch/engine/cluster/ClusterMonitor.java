@@ -1,13 +1,12 @@
 package dev.dispatch.engine.cluster;
 
-import com.hazelcast.cluster.MembershipEvent;
-import com.hazelcast.cluster.MembershipListener;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.MigrationListener;
 import com.hazelcast.partition.MigrationState;
 import com.hazelcast.partition.ReplicaMigrationEvent;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.checks.FreezeDetector;
+import dev.dispatch.grid.member.ViewListener;
 import dev.dispatch.grid.time.Loop;
 import java.time.InstantSource;
 import java.util.List;
@@ -77,17 +76,7 @@ public final class ClusterMonitor {
             polls.wake();
         };
         client.instances().gate().permits().subscribe(onChange);
-        member.getCluster().addMembershipListener(new MembershipListener() {
-            @Override
-            public void memberAdded(MembershipEvent event) {
-                onChange.run();
-            }
-
-            @Override
-            public void memberRemoved(MembershipEvent event) {
-                onChange.run();
-            }
-        });
+        member.getCluster().addMembershipListener(new ViewListener(onChange));
         member.getPartitionService().addMigrationListener(new MigrationListener() {
             @Override
             public void migrationStarted(MigrationState state) {

@@ -3,6 +3,7 @@ package dev.dispatch.engine.lifecycle;
 import dev.dispatch.engine.beans.WorkerEventPublisher;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.turn.observation.RosterEventListener;
+import dev.dispatch.grid.time.Daemons;
 import dev.dispatch.worker.Workers;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -11,7 +12,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
 import org.springframework.util.ErrorHandler;
 
@@ -31,15 +31,13 @@ public final class WorkerEvents implements RosterEventListener, AutoCloseable {
     private final WorkerEventPublisher publisher;
 
     public WorkerEvents(ApplicationEventPublisher application, ErrorHandler failures) {
-        CustomizableThreadFactory threads = new CustomizableThreadFactory("worker-events-");
-        threads.setDaemon(true);
         executor = new ThreadPoolExecutor(
                 1,
                 1,
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(CAPACITY),
-                threads,
+                Daemons.named("worker-events-"),
                 (task, pool) -> drop());
         executor.allowCoreThreadTimeOut(true);
         publisher = new WorkerEventPublisher(

@@ -12,6 +12,7 @@ import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.spi.merge.DiscardMergePolicy;
 import dev.dispatch.grid.member.network.Probes;
+import dev.dispatch.grid.time.Daemons;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Comparator;
@@ -77,11 +78,7 @@ public class MemberReset {
     public synchronized CompletableFuture<Void> rejoin(Collection<InetSocketAddress> listed) {
         if (latest.isDone()) {
             List<InetSocketAddress> targets = List.copyOf(listed);
-            latest = CompletableFuture.runAsync(() -> run(targets), task -> {
-                Thread thread = new Thread(task, "member-reset");
-                thread.setDaemon(true);
-                thread.start();
-            });
+            latest = CompletableFuture.runAsync(() -> run(targets), task -> Daemons.start("member-reset", task));
         }
         return latest;
     }

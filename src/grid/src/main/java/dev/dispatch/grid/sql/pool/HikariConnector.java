@@ -6,6 +6,7 @@ import com.zaxxer.hikari.util.Credentials;
 import com.zaxxer.hikari.util.DriverDataSource;
 import com.zaxxer.hikari.util.PropertyElf;
 import com.zaxxer.hikari.util.UtilityElf;
+import dev.dispatch.grid.time.Daemons;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
@@ -103,9 +104,7 @@ final class HikariConnector {
         }
         long millis = Math.min(Math.max(MIN_LOGIN_MILLIS, pool.getConnectionTimeout()), atMost.toMillis());
         CompletableFuture<Connection> attempt = new CompletableFuture<>();
-        Thread thread = new Thread(() -> connect(attempt, millis), "worker-store-connect");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start("worker-store-connect", () -> connect(attempt, millis));
         waiting.add(attempt);
         try {
             return attempt.orTimeout(millis, TimeUnit.MILLISECONDS).get();

@@ -1,6 +1,7 @@
 package dev.dispatch.grid.sql.session;
 
 import dev.dispatch.grid.time.Alarm;
+import dev.dispatch.grid.time.Daemons;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -91,9 +92,7 @@ final class StatementTimeout {
         RUNNING.forEach((timeout, running) -> {
             NEXT_CHECK.set(CHECK_MILLIS); // the checks end when no statement runs
             if (System.nanoTime() - running.deadlineNanos() >= 0 && RUNNING.remove(timeout, running)) {
-                Thread thread = new Thread(() -> timeout.cancel(running.statement()), "worker-store-cancel");
-                thread.setDaemon(true);
-                thread.start();
+                Daemons.start("worker-store-cancel", () -> timeout.cancel(running.statement()));
             }
         });
     }

@@ -2,8 +2,6 @@ package dev.dispatch.engine.store.membership;
 
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
-import com.hazelcast.cluster.MembershipEvent;
-import com.hazelcast.cluster.MembershipListener;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.store.membership.LocalMember.Peer;
@@ -83,21 +81,6 @@ final class HazelcastMember implements LocalMember {
         View next = new View(members, peers.equals(last.peers()) ? last.peers() : peers);
         view = next;
         return next.peers();
-    }
-
-    /** Calls a listener when a member has joined or left. */
-    void onViewChange(Runnable listener) {
-        cluster.addMembershipListener(new MembershipListener() {
-            @Override
-            public void memberAdded(MembershipEvent event) {
-                listener.run();
-            }
-
-            @Override
-            public void memberRemoved(MembershipEvent event) {
-                listener.run();
-            }
-        });
     }
 
     @Override

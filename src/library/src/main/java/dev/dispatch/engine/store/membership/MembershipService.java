@@ -12,6 +12,7 @@ import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.cluster.PermitSource;
 import dev.dispatch.grid.member.MemberConfig;
+import dev.dispatch.grid.member.ViewListener;
 import dev.dispatch.grid.member.internals.MemberReset;
 import dev.dispatch.grid.member.network.InstanceDirectory;
 import dev.dispatch.grid.metrics.TaskFailures;
@@ -181,7 +182,7 @@ public final class MembershipService implements InstanceDirectory {
                 heartbeatLoop::wake);
         permits = started;
         updater = new MemberListUpdater(heartbeat, started, member, settings.minimumInstances(), System::nanoTime);
-        member.onViewChange(permitLoop::wake);
+        hazelcast.getCluster().addMembershipListener(new ViewListener(permitLoop::wake));
         permitLoop.start();
     }
 

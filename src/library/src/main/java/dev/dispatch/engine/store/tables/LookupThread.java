@@ -1,6 +1,7 @@
 package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.time.Daemons;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -12,7 +13,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Runs queries for other threads, one at a time. So they need only one connection, never join the transaction or tenant
@@ -32,9 +32,8 @@ final class LookupThread {
      * those of a caller.
      */
     LookupThread(String namePrefix, String place) {
-        CustomizableThreadFactory threads = new CustomizableThreadFactory(namePrefix);
-        threads.setDaemon(true);
-        this.executor = new ThreadPoolExecutor(1, 1, 0, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), threads);
+        this.executor = new ThreadPoolExecutor(
+                1, 1, 0, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), Daemons.named(namePrefix));
         this.place = place;
         executor.prestartCoreThread();
     }
