@@ -14,7 +14,6 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
-import dev.dispatch.engine.model.value.TurnEffects;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -88,7 +87,7 @@ final class WireSamples {
     }
 
     private static String turnResults() {
-        var effects = new TurnEffects(List.of(), null, null);
+        var effects = new TurnResult.Effects(List.of(), null, null);
         return roundTrip(
                 List.of(
                         new TurnResult(

@@ -6,10 +6,8 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
-import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.engine.model.value.TurnEffects;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.registry.RosterCommand;
@@ -65,9 +63,9 @@ record MessageBugs(WorkerSimulation world) {
         } else if (world.bug == PlantedBug.MESSAGE_DELAYS_THE_TURN && outcome == TurnResult.Outcome.COMPLETED) {
             next = later;
         }
-        TurnEffects effects = result.effects();
+        TurnResult.Effects effects = result.effects();
         if (world.bug == PlantedBug.PIPELINE_IS_NOT_REPORTED && effects != null) {
-            effects = new TurnEffects(effects.followUps(), effects.key(), effects.successor());
+            effects = new TurnResult.Effects(effects.followUps(), effects.key(), effects.successor());
         }
         return new TurnResult(
                 result.name(),
@@ -135,7 +133,7 @@ record MessageBugs(WorkerSimulation world) {
 
     /** Replaces a checkpoint before its commit is sent. */
     RosterCheckpoint tamper(RosterCheckpoint checkpoint) {
-        CheckpointMail mail = checkpoint.mail();
+        RosterCheckpoint.Mail mail = checkpoint.mail();
         PlantedBug bug = world.bug;
         if (bug == PlantedBug.FOLLOW_UP_PRECEDES_SAVE) {
             mail.followUps().forEach(world.database.rows::addToOutbox);
@@ -170,7 +168,7 @@ record MessageBugs(WorkerSimulation world) {
                 checkpoint.isFull(),
                 checkpoint.skipped(),
                 checkpoint.receipts(),
-                new CheckpointMail(
+                new RosterCheckpoint.Mail(
                         messages,
                         removed,
                         bug == PlantedBug.KEY_IS_NOT_SAVED ? List.of() : mail.keys(),

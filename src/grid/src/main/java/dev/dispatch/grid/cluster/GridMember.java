@@ -35,7 +35,6 @@ public final class GridMember implements AutoCloseable {
     private final int backups;
     private final ApplicationEventPublisher listener;
     private final Announcements announcements;
-    private final NameClaims claims;
     private final Instances instances;
     private final Drain drain;
     private final Handover handover;
@@ -66,7 +65,6 @@ public final class GridMember implements AutoCloseable {
         this.clusterClock = clusterClock;
         this.backups = properties.cluster().backups();
         this.listener = listener;
-        this.claims = claims;
         this.announcements = new Announcements(hazelcast, this::onAnnouncement);
         LocalInstance self =
                 claims.admit(name -> new LocalInstance(hazelcast, clusterClock, name, announcements::announce));
@@ -180,10 +178,6 @@ public final class GridMember implements AutoCloseable {
 
     public Instances instances() {
         return instances;
-    }
-
-    public NameClaims claims() {
-        return claims;
     }
 
     public Announcements announcements() {

@@ -44,6 +44,7 @@ class PromotionTests {
     private final class TestInstance implements PermitSource {
 
         final GridMember grid;
+        private final NameClaims claims;
         final MemberReset reset;
         final List<Runnable> listeners = new CopyOnWriteArrayList<>();
         volatile Permit permit = Permit.PENDING;
@@ -61,8 +62,9 @@ class PromotionTests {
                             null, LoggingSystem.get(getClass().getClassLoader()))
                     .start(MemberConfig.of(properties, rows, GridMember::configure), properties, password, rows);
             reset = new MemberReset(hazelcast);
+            claims = new NameClaims(hazelcast, password, properties, List.of());
             grid = new GridMember(
-                    new NameClaims(hazelcast, password, properties, List.of()),
+                    claims,
                     ClusterClock.of(hazelcast, properties),
                     new TaskFailures(Meters.NONE),
                     () -> this,
@@ -119,7 +121,7 @@ class PromotionTests {
 
         void assertHoldsDataAndItsCity() {
             assertThat(member().isLiteMember()).isFalse();
-            assertThat(grid.claims().all())
+            assertThat(claims.all())
                     .hasEntrySatisfying(
                             instances().self().name(),
                             claim -> assertThat(claim.member()).isEqualTo(member().getUuid()));

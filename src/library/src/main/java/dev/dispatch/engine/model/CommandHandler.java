@@ -1,7 +1,6 @@
 package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.WorkerLifecycle.Event;
-import dev.dispatch.engine.model.value.NewDeadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -273,4 +272,11 @@ public final class CommandHandler {
         roster.processedCommands().record(command, answer.ordinal());
         return answer;
     }
+
+    /**
+     * The deadline that a worker gets because a deploy has changed its schedule.
+     *
+     * @param revision the {@link WorkerEntry#revision} from which the deadline was computed
+     */
+    public record NewDeadline(String name, long revision, Deadline next) {}
 }

@@ -17,7 +17,6 @@ import dev.dispatch.engine.model.value.MailSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.RosterEvents;
-import dev.dispatch.engine.model.value.TurnEffects;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.NameIndex;
@@ -285,7 +284,7 @@ public final class RosterMail {
      * passes on the waiting messages if the worker has finished.
      */
     void commitEffects(TurnResult result, long now) {
-        TurnEffects effects = result.effects();
+        TurnResult.Effects effects = result.effects();
         if (effects != null) {
             if (effects.key() != null) {
                 recordKey(effects.key());

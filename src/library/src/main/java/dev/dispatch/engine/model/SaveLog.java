@@ -8,7 +8,6 @@ import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.memory.UnsavedMail;
 import dev.dispatch.engine.model.value.Acknowledgment;
-import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
@@ -278,7 +277,7 @@ public final class SaveLog {
                 receipts.keySet().stream()
                         .filter(row -> !omitted.contains(row.name()))
                         .toList(),
-                new CheckpointMail(
+                new RosterCheckpoint.Mail(
                         messages,
                         mail.select(RemovedMessage.class, omitted),
                         mail.select(UsedKey.class, omitted),

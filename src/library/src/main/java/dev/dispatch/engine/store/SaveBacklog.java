@@ -1,7 +1,6 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -58,7 +57,7 @@ final class SaveBacklog {
     }
 
     private static long cost(RosterCheckpoint checkpoint) {
-        CheckpointMail mail = checkpoint.mail();
+        RosterCheckpoint.Mail mail = checkpoint.mail();
         long bytes = ROW_BYTES * (mail.removed().size() + mail.keys().size());
         for (WorkerSnapshot worker : checkpoint.workers()) {
             bytes += ROW_BYTES + WorkerEntry.of(worker).state().length;

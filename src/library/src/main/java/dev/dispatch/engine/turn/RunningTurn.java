@@ -8,7 +8,6 @@ import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.TurnEffects;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -223,13 +222,13 @@ final class RunningTurn<S> implements Turn {
     }
 
     /** Collects what a successful attempt commits besides its state. Returns null if there is nothing. */
-    private @Nullable TurnEffects collectEffects(long now) {
+    private TurnResult.@Nullable Effects collectEffects(long now) {
         List<OutboxRow> rows = requests.close();
         UsedKey key = task.usedKey(now);
         NewWorker successor = requests.finishes ? kind.successor(name(), now) : null;
         return rows.isEmpty() && key == null && successor == null
                 ? null
-                : new TurnEffects(followUps(rows), key, successor);
+                : new TurnResult.Effects(followUps(rows), key, successor);
     }
 
     /**
@@ -267,7 +266,7 @@ final class RunningTurn<S> implements Turn {
     }
 
     /** Sets the result. It names the token of the attempt, so that the roster can refuse an outdated one. */
-    private void end(Ending ending, byte @Nullable [] state, @Nullable TurnEffects effects) {
+    private void end(Ending ending, byte @Nullable [] state, TurnResult.@Nullable Effects effects) {
         control.end();
         CurrentTurn.exit();
         nanos = nanoTime.getAsLong() - startNanos;
@@ -492,7 +491,7 @@ final class RunningTurn<S> implements Turn {
      * wait for it.
      */
     boolean isUrgent() {
-        TurnEffects effects = result().effects();
+        TurnResult.Effects effects = result().effects();
         return isMessage()
                 || hasSkippedBacklog
                 || (effects != null && !effects.followUps().isEmpty());

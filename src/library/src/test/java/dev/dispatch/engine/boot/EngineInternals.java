@@ -13,6 +13,7 @@ import dev.dispatch.engine.settings.EngineSettings;
 import dev.dispatch.engine.store.membership.Overview;
 import dev.dispatch.grid.cluster.GridMember;
 import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.cluster.NameClaims;
 import dev.dispatch.grid.member.MemberStarter;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +73,10 @@ public final class EngineInternals {
 
     public static GridMember gridMember(ApplicationContext application) {
         return field(engine(application), "member", GridMember.class);
+    }
+
+    public static NameClaims claims(ApplicationContext application) {
+        return field(gridMember(application).drain(), "claims", NameClaims.class);
     }
 
     public static HazelcastInstance member(ApplicationContext application) {

@@ -8,7 +8,6 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.LoadCause;
@@ -19,7 +18,6 @@ import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.engine.model.value.TurnEffects;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.TurnResults;
@@ -111,7 +109,7 @@ class MailboxTests {
         WorkerEntry.Attempt attempt = entry.runningAttempt();
         String text = Objects.requireNonNull(attempt.message()).message().type();
         OutboxRow row = new OutboxRow(0, new RosterId("others", 0), OutboxRow.Operation.RUN, now, "Bob", null, null);
-        TurnEffects effects = new TurnEffects(
+        TurnResult.Effects effects = new TurnResult.Effects(
                 List.of(new FollowUp(UUID.randomUUID(), "Ada", row)), new UsedKey("Ada", text, now + 60_000), ADA);
         byte[] state = (new String(entry.state(), UTF_8) + text).getBytes(UTF_8);
         boolean isSuccess = outcome == Outcome.COMPLETED || outcome == Outcome.FINISHED;
@@ -304,7 +302,7 @@ class MailboxTests {
         handle();
         handle();
 
-        CheckpointMail mail = checkpoint().mail();
+        RosterCheckpoint.Mail mail = checkpoint().mail();
 
         assertThat(mail.messages()).isEmpty();
         assertThat(mail.removed()).containsExactly(new RemovedMessage("Ada", seen));
@@ -332,7 +330,7 @@ class MailboxTests {
         RosterCheckpoint earlier = checkpoint();
         roster.saveLog().reject(List.of(new RejectedWorker("Ada", "too long")));
         RosterCheckpoint without = checkpoint();
-        assertThat(without.mail()).isEqualTo(new CheckpointMail(List.of(), List.of(), List.of(), List.of()));
+        assertThat(without.mail()).isEqualTo(new RosterCheckpoint.Mail(List.of(), List.of(), List.of(), List.of()));
         roster = copy();
 
         commit(earlierSaveCommitsLate ? earlier : without);

@@ -48,7 +48,7 @@ class CrashDuringJoinTests {
         assertThat(counters(heir).enlist("Old", 0)).isEqualTo(store.equals("none"));
         counters(heir).enlist("New", 0);
         await().until(() -> counters(heir).find("New").orElseThrow().state() > 0);
-        assertThat(EngineInternals.gridMember(heir).claims().all())
+        assertThat(EngineInternals.claims(heir).all())
                 .containsOnlyKeys(EngineInternals.instances(heir).self().name());
     }
 

@@ -8,7 +8,6 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Mark;
-import dev.dispatch.engine.model.value.NewDeadline;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
@@ -148,7 +147,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     }
 
     /** Sets the deadlines that a changed schedule gives after a deploy, and answers their number. */
-    record RescheduleWorkers(List<NewDeadline> deadlines) implements WorkerCommand<Integer> {
+    record RescheduleWorkers(List<CommandHandler.NewDeadline> deadlines) implements WorkerCommand<Integer> {
 
         @Override
         public Integer run(WorkerRoster roster) {

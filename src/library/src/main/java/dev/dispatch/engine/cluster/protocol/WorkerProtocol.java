@@ -2,6 +2,7 @@ package dev.dispatch.engine.cluster.protocol;
 
 import static dev.dispatch.grid.member.RecordCodec.recordType;
 
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.WorkerRosterSnapshot;
@@ -17,13 +18,11 @@ import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.memory.UnsavedMail;
 import dev.dispatch.engine.model.value.Acknowledgment;
-import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.MailSnapshot;
 import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.Mark;
-import dev.dispatch.engine.model.value.NewDeadline;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow;
@@ -31,8 +30,8 @@ import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.RosterCount;
-import dev.dispatch.engine.model.value.TurnEffects;
 import dev.dispatch.engine.model.value.TurnHolds;
+import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.member.CompactType;
@@ -79,8 +78,8 @@ public final class WorkerProtocol {
                 recordType("dispatch.outbox-row", OutboxRow.class),
                 recordType("dispatch.roster-id", RosterId.class),
                 recordType("dispatch.new-worker", NewWorker.class),
-                recordType("dispatch.turn-effects", TurnEffects.class),
-                recordType("dispatch.checkpoint-mail", CheckpointMail.class),
+                recordType("dispatch.turn-effects", TurnResult.Effects.class),
+                recordType("dispatch.checkpoint-mail", RosterCheckpoint.Mail.class),
                 recordType("dispatch.unsaved-mail", UnsavedMail.Change.class),
                 recordType("dispatch.omitted-mail", UnsavedMail.Omission.class),
                 recordType("dispatch.mail", MailSnapshot.class),
@@ -139,7 +138,7 @@ public final class WorkerProtocol {
                 recordType("dispatch.failure-group", FailureGroup.class),
                 recordType("dispatch.find-recently-ended", WorkerCommand.FindRecentlyEnded.class),
                 recordType("dispatch.new-workers", NewWorkers.class),
-                recordType("dispatch.new-deadline", NewDeadline.class),
+                recordType("dispatch.new-deadline", CommandHandler.NewDeadline.class),
                 recordType("dispatch.deadline", WorkerEntry.Deadline.class),
                 recordType("dispatch.turn-results", TurnResults.class),
                 recordType("dispatch.turn-exchange", Exchange.class),

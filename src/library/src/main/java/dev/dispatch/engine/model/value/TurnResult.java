@@ -3,7 +3,9 @@ package dev.dispatch.engine.model.value;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Rejections;
+import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +35,7 @@ public record TurnResult(
         int tookMillis,
         @Nullable String trace,
         long cause,
-        @Nullable TurnEffects effects) {
+        @Nullable Effects effects) {
 
     public boolean isFailure() {
         return switch (outcome) {
@@ -54,8 +56,8 @@ public record TurnResult(
 
     /** This result, for an attempt that has gone on with the next message. */
     public TurnResult continued() {
-        TurnEffects own = Objects.requireNonNullElse(effects, TurnEffects.NONE);
-        TurnEffects more = new TurnEffects(own.followUps(), own.key(), own.successor(), true);
+        Effects own = Objects.requireNonNullElse(effects, Effects.NONE);
+        Effects more = new Effects(own.followUps(), own.key(), own.successor(), true);
         return new TurnResult(name, token, turnKey, state, next, failure, outcome, tookMillis, trace, cause, more);
     }
 
@@ -103,5 +105,25 @@ public record TurnResult(
          * count.
          */
         POSTPONED
+    }
+
+    /**
+     * What a successful attempt commits besides its state. Most turns have none.
+     *
+     * @param key the idempotency key of the handled message; null if there is none
+     * @param successor if a receiver finishes, the new worker that gets its waiting messages; null to make them dead
+     *     letters
+     * @param continues whether the attempt has gone on with the next message. Needs {@code ProtocolFeature.PIPELINES}
+     */
+    public record Effects(
+            List<FollowUp> followUps,
+            @Nullable UsedKey key,
+            @Nullable NewWorker successor,
+            boolean continues) {
+        static final Effects NONE = new Effects(List.of(), null, null);
+
+        public Effects(List<FollowUp> followUps, @Nullable UsedKey key, @Nullable NewWorker successor) {
+            this(followUps, key, successor, false);
+        }
     }
 }

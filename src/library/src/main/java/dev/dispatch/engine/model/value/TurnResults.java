@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A batch of {@linkplain TurnResult results}, packed for sending. */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
-public record TurnResults(byte[] packed, List<TurnEffects> effects) {
+public record TurnResults(byte[] packed, List<TurnResult.Effects> effects) {
     private static final TurnResult.Outcome[] OUTCOMES = TurnResult.Outcome.values();
 
     private static final int NO_EFFECTS = -1;
@@ -21,7 +21,7 @@ public record TurnResults(byte[] packed, List<TurnEffects> effects) {
         for (TurnResult result : results) {
             capacity = Math.addExact(capacity, maxSize(result));
         }
-        List<TurnEffects> effects = new ArrayList<>();
+        List<TurnResult.Effects> effects = new ArrayList<>();
         BatchBuffer out = new BatchBuffer(new byte[capacity]);
         for (TurnResult result : results) {
             out.putText(result.name());
@@ -68,7 +68,7 @@ public record TurnResults(byte[] packed, List<TurnEffects> effects) {
         }
     }
 
-    private @Nullable TurnEffects effectsAt(int index) {
+    private TurnResult.@Nullable Effects effectsAt(int index) {
         return index == NO_EFFECTS ? null : effects.get(index);
     }
 }

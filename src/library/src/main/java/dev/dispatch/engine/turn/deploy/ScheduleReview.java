@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn.deploy;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.schedule.Timing;
-import dev.dispatch.engine.model.value.NewDeadline;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -82,7 +82,7 @@ public final class ScheduleReview<S> {
     /** Returns false if a worker has changed meanwhile, and needs another review. */
     private boolean review(int key, List<WorkerSnapshot> page, Findings findings) {
         long now = clock.millis();
-        List<NewDeadline> changes = new ArrayList<>();
+        List<CommandHandler.NewDeadline> changes = new ArrayList<>();
         boolean isComplete = true;
         for (WorkerSnapshot worker : page) {
             WorkerEntry entry = WorkerEntry.of(worker);
@@ -102,7 +102,7 @@ public final class ScheduleReview<S> {
                     continue;
                 }
                 if (!next.equals(before)) {
-                    changes.add(new NewDeadline(worker.name(), entry.revision(), next));
+                    changes.add(new CommandHandler.NewDeadline(worker.name(), entry.revision(), next));
                 }
                 findings.moved += next.at() == before.at() ? 0 : 1;
                 findings.kept += timing.isScheduleOf(next) ? 0 : 1;

@@ -2,7 +2,6 @@ package dev.dispatch.engine.store.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.store.tables.FencedTable.Committed;
@@ -18,7 +17,8 @@ import java.util.stream.Stream;
 
 /** Makes and commits checkpoints without a roster. */
 public final class Checkpoints {
-    public static final CheckpointMail NO_MAIL = new CheckpointMail(List.of(), List.of(), List.of(), List.of());
+    public static final RosterCheckpoint.Mail NO_MAIL =
+            new RosterCheckpoint.Mail(List.of(), List.of(), List.of(), List.of());
 
     private Checkpoints() {}
 

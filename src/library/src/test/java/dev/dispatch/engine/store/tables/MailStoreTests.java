@@ -11,7 +11,6 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.LoadCause;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.OutboxRow;
@@ -82,7 +81,7 @@ class MailStoreTests {
         WorkerSchema.TABLES.forEach(name -> sql.execute("DELETE FROM " + name));
     }
 
-    private void save(RosterId roster, CheckpointMail mail, String... workers) {
+    private void save(RosterId roster, RosterCheckpoint.Mail mail, String... workers) {
         assertThat(TestMail.commit(table, roster, mail, workers)).isEqualTo(new FencedTable.Committed());
     }
 
@@ -208,7 +207,7 @@ class MailStoreTests {
 
     @Test
     void staleSaveWritesNoMail() {
-        CheckpointMail mail = new CheckpointMail(
+        RosterCheckpoint.Mail mail = new RosterCheckpoint.Mail(
                 waiting("Ada", 1, 2),
                 List.of(),
                 List.of(new UsedKey("Ada", "key", 9)),
@@ -289,7 +288,7 @@ class MailStoreTests {
             List<Envelope> messages = Stream.concat(waiting("Ada", 1, 2).stream(), waiting("Bob", 2, 5).stream())
                     .toList();
             OutboxRow row = TestMail.send(SITES, ODD_MESSAGE);
-            CheckpointMail mail = new CheckpointMail(
+            RosterCheckpoint.Mail mail = new RosterCheckpoint.Mail(
                     messages,
                     List.of(),
                     List.of(),
@@ -314,7 +313,7 @@ class MailStoreTests {
 
     @Test
     void missingTableIsAFailureOfTheStoreAndIsCreatedAgain() {
-        CheckpointMail mail = messages(waiting("Ada", 1, 2));
+        RosterCheckpoint.Mail mail = messages(waiting("Ada", 1, 2));
         sql.execute("DROP TABLE dispatch_messages");
 
         assertThatThrownBy(() -> TestMail.commit(table, SITES, mail, "Bob")).isInstanceOf(StoreException.class);

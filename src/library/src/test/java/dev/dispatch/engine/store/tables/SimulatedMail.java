@@ -3,7 +3,7 @@ package dev.dispatch.engine.store.tables;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.value.CheckpointMail;
+import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ public final class SimulatedMail {
         keys.putAll(other.keys);
     }
 
-    void write(RosterId roster, CheckpointMail mail, boolean isFull) {
+    void write(RosterId roster, RosterCheckpoint.Mail mail, boolean isFull) {
         if (isFull) {
             messages.values().removeIf(row -> row.roster().equals(roster));
         }

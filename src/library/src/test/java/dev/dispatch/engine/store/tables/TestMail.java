@@ -4,7 +4,6 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.engine.model.value.CheckpointMail;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -51,12 +50,12 @@ final class TestMail {
         return new OutboxRow(0, roster, OutboxRow.Operation.SEND, 1, message.name(), initial, message);
     }
 
-    static CheckpointMail messages(List<Envelope> messages) {
-        return new CheckpointMail(messages, List.of(), List.of(), List.of());
+    static RosterCheckpoint.Mail messages(List<Envelope> messages) {
+        return new RosterCheckpoint.Mail(messages, List.of(), List.of(), List.of());
     }
 
-    static CheckpointMail removals(List<Envelope> messages) {
-        return new CheckpointMail(
+    static RosterCheckpoint.Mail removals(List<Envelope> messages) {
+        return new RosterCheckpoint.Mail(
                 List.of(),
                 messages.stream()
                         .map(each -> new RemovedMessage(each.name(), each.id()))
@@ -65,12 +64,12 @@ final class TestMail {
                 List.of());
     }
 
-    static CheckpointMail keys(List<UsedKey> keys) {
-        return new CheckpointMail(List.of(), List.of(), keys, List.of());
+    static RosterCheckpoint.Mail keys(List<UsedKey> keys) {
+        return new RosterCheckpoint.Mail(List.of(), List.of(), keys, List.of());
     }
 
-    static CheckpointMail followUps(List<OutboxRow> rows) {
-        return new CheckpointMail(
+    static RosterCheckpoint.Mail followUps(List<OutboxRow> rows) {
+        return new RosterCheckpoint.Mail(
                 List.of(),
                 List.of(),
                 List.of(),
@@ -79,7 +78,7 @@ final class TestMail {
                         .toList());
     }
 
-    static RosterCheckpoint checkpoint(Mark from, CheckpointMail mail, String... workers) {
+    static RosterCheckpoint checkpoint(Mark from, RosterCheckpoint.Mail mail, String... workers) {
         return new RosterCheckpoint(
                 from,
                 Checkpoints.mark(from.number() + 1),
@@ -100,7 +99,8 @@ final class TestMail {
     }
 
     /** Commits from the stored mark. */
-    static FencedTable.Outcome commit(WorkerTable table, RosterId roster, CheckpointMail mail, String... workers) {
+    static FencedTable.Outcome commit(
+            WorkerTable table, RosterId roster, RosterCheckpoint.Mail mail, String... workers) {
         Mark from = Objects.requireNonNull(table.marks(Set.of(roster)).get(roster));
         return table.commit(0, Map.of(roster, checkpoint(from, mail, workers)), 0);
     }
