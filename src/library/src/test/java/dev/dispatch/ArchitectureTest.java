@@ -76,6 +76,7 @@ class ArchitectureTest {
             "engine.store.tables",
             "engine.store",
             "engine.store.membership",
+            "engine.overview",
             "engine.turn.pool",
             "engine.turn.limits",
             "engine.turn.observation",

@@ -89,6 +89,7 @@ public final class ArchitectureRules {
                     "dev.dispatch.*.store",
                     "dev.dispatch.engine.store.outbox..",
                     "dev.dispatch.engine.store.membership",
+                    "dev.dispatch.engine.overview",
                     "dev.dispatch.engine.turn",
                     "dev.dispatch.engine.turn.limits",
                     "dev.dispatch.engine.turn.observation",

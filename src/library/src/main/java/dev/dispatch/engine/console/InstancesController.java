@@ -4,7 +4,7 @@ import static dev.dispatch.engine.console.Http.json;
 import static dev.dispatch.engine.console.Http.parameters;
 import static org.springframework.http.HttpStatus.NOT_FOUND;
 
-import dev.dispatch.engine.store.membership.Overview;
+import dev.dispatch.engine.overview.Overview;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import java.util.UUID;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.lifecycle;
 
 import dev.dispatch.engine.cluster.heap.HeapBudget;
+import dev.dispatch.engine.overview.Overview;
 import dev.dispatch.engine.store.CommitStatus;
-import dev.dispatch.engine.store.membership.Overview;
 import dev.dispatch.grid.cluster.Drain;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.store.StoreStatus;

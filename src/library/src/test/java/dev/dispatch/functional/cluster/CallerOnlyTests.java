@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.store.membership.Overview;
+import dev.dispatch.engine.overview.Overview;
 import dev.dispatch.fixtures.CounterApplication;
 import dev.dispatch.fixtures.CounterApplication.Add;
 import dev.dispatch.fixtures.CounterApplication.Counters;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.EngineInternals;
 import dev.dispatch.engine.boot.UnstartedApplication;
-import dev.dispatch.engine.store.membership.Overview;
+import dev.dispatch.engine.overview.Overview;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Worker;

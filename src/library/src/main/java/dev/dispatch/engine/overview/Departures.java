@@ -1,9 +1,9 @@
-package dev.dispatch.engine.store.membership;
+package dev.dispatch.engine.overview;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
-import dev.dispatch.engine.store.membership.Overview.Departure;
+import dev.dispatch.engine.overview.Overview.Departure;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.member.HostName;

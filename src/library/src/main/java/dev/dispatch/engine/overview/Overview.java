@@ -1,4 +1,4 @@
-package dev.dispatch.engine.store.membership;
+package dev.dispatch.engine.overview;
 
 import static dev.dispatch.grid.member.RecordCodec.recordType;
 
@@ -10,6 +10,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.Partition;
 import dev.dispatch.engine.store.CommitStatus;
 import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.store.membership;
+package dev.dispatch.engine.overview;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -11,7 +11,7 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.cluster.impl.MemberImpl;
 import com.hazelcast.version.MemberVersion;
-import dev.dispatch.engine.store.membership.Overview.Departure;
+import dev.dispatch.engine.overview.Overview.Departure;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.testing.LoggedWarnings;
