@@ -78,8 +78,8 @@ public class RosterMerges implements Gate.MergeProgress, LifecycleListener, Auto
             case MERGING -> {
                 rejoining = true;
                 started.incrementAndGet();
-                rosters.local().forEach(key -> logged(() -> copy(key)).run());
-                logged(() -> unmergedDependents.addAll(dependents.get())).run();
+                rosters.local().forEach(key -> runLogged(() -> copy(key)));
+                runLogged(() -> unmergedDependents.addAll(dependents.get()));
             }
             case MERGED, MERGE_FAILED -> {
                 rejoining = false;
@@ -97,7 +97,7 @@ public class RosterMerges implements Gate.MergeProgress, LifecycleListener, Auto
     }
 
     private void mergeUntilDone() {
-        logged(this::mergeAll).run();
+        runLogged(this::mergeAll);
         if (!rejoining && inProgress() && !thread.isShutdown()) {
             var unused = thread.schedule(this::mergeUntilDone, RETRY_SECONDS, TimeUnit.SECONDS);
         }
@@ -120,19 +120,17 @@ public class RosterMerges implements Gate.MergeProgress, LifecycleListener, Auto
      */
     private void send(Queue<Supplier<CompletionStage<Boolean>>> merges, int since) {
         List<CompletableFuture<?>> answers = new ArrayList<>();
-        merges.forEach(merge -> logged(() -> answers.add(merge.get()
-                        .thenRun(() -> merges.removeIf(each -> each == merge && started.get() == since))
-                        .toCompletableFuture()))
-                .run());
-        logged(() -> CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                        .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                        .join())
-                .run();
+        merges.forEach(merge -> runLogged(() -> answers.add(merge.get()
+                .thenRun(() -> merges.removeIf(each -> each == merge && started.get() == since))
+                .toCompletableFuture())));
+        runLogged(() -> CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .join());
     }
 
     /** One failure must end neither the other merges nor the repetition. */
-    private Runnable logged(Runnable task) {
-        return new DelegatingErrorHandlingRunnable(task, failures);
+    private void runLogged(Runnable task) {
+        new DelegatingErrorHandlingRunnable(task, failures).run();
     }
 
     @Override

@@ -38,7 +38,8 @@ public record InlineTurn(TurnResult result, List<Throwable> thrown) {
                         withdrawn,
                         now -> false,
                         clock,
-                        () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()));
+                        () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()),
+                        null);
                 if (turn.run(null)) {
                     CauseChain causes = turn.failedWith();
                     ended.add(new InlineTurn(turn.result(), causes == null ? List.of() : causes.chain()));

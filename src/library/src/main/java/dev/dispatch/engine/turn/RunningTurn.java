@@ -90,19 +90,12 @@ final class RunningTurn<S> implements Turn {
     private @Nullable CauseChain failedWith;
     private volatile @Nullable TurnResult result;
 
-    /** The attempt does not begin if its token is among the {@code withdrawn} ones by then. */
+    /**
+     * The attempt does not begin if its token is among the {@code withdrawn} ones by then.
+     *
+     * @param first the turn that has begun the pipeline which this one continues; null for a new attempt
+     */
     RunningTurn(
-            WorkerKind<S> kind,
-            int rosterKey,
-            WorkerSnapshot worker,
-            Set<Long> withdrawn,
-            LongPredicate isKeyStored,
-            InstantSource clock,
-            LongSupplier nanoTime) {
-        this(kind, rosterKey, worker, withdrawn, isKeyStored, clock, nanoTime, null);
-    }
-
-    private RunningTurn(
             WorkerKind<S> kind,
             int rosterKey,
             WorkerSnapshot worker,

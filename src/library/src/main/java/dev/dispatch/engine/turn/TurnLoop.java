@@ -383,7 +383,7 @@ public final class TurnLoop<S> {
             WorkerEntry.Attempt attempt = WorkerEntry.of(worker).runningAttempt();
             LongPredicate isKeyStored = prefetchKey(attempt.isRepeat() ? null : attempt.message());
             RunningTurn<S> turn = new RunningTurn<>(
-                    kind, link.key, worker, link.attempts.withdrawn, isKeyStored, clock, client.nanoTime());
+                    kind, link.key, worker, link.attempts.withdrawn, isKeyStored, clock, client.nanoTime(), null);
             turn.hasSkippedBacklog =
                     exchange.request() != null && exchange.request().skipsBacklog();
             List<Envelope> further = answer.pipelines().get(worker.name());
