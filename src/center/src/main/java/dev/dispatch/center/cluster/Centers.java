@@ -166,7 +166,7 @@ public class Centers {
     }
 
     /** The latest takeovers of each present center. */
-    public List<Takeover> takeovers() {
+    List<Takeover> takeovers() {
         return takeovers(all());
     }
 

@@ -189,7 +189,7 @@ public record NameClaims(
      * @throws StartRefusedException if a setting differs from that of an older instance, or another live instance has
      *     the name: the two have started apart. An application whose name is not configured takes another one instead
      */
-    public void renew(LocalInstance self) {
+    void renew(LocalInstance self) {
         Claim holder = tryRenew(self);
         while (holder != null && properties.instanceName() == null && self.mayRename()) {
             self.rename(claim());

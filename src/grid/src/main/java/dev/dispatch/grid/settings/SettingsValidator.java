@@ -52,7 +52,7 @@ public final class SettingsValidator {
     }
 
     /** Java replaces the bytes that it cannot read in the locale, so different texts become equal. */
-    public void readable(String name, @Nullable String value) {
+    void readable(String name, @Nullable String value) {
         matches(name, value, "[^\\uFFFD]*", "has characters that cannot be read in this locale; set LC_ALL=C.UTF-8");
     }
 
@@ -60,7 +60,7 @@ public final class SettingsValidator {
         require(value == null || value.matches(pattern), name, value, rule);
     }
 
-    public void require(boolean holds, String name, @Nullable Object value, String rule) {
+    void require(boolean holds, String name, @Nullable Object value, String rule) {
         if (!holds) {
             violations.add(new Violation("dispatch." + name, value, rule));
         }

@@ -36,7 +36,7 @@ public final class TurnRollbackInterceptor implements BeanPostProcessor {
     }
 
     /** Adds this processor without an order, so it runs after the processors that create proxies. */
-    public static void register(BeanDefinitionRegistry registry, Map<String, List<String>> jobMethodsByBean) {
+    static void register(BeanDefinitionRegistry registry, Map<String, List<String>> jobMethodsByBean) {
         RootBeanDefinition definition = new RootBeanDefinition(
                 TurnRollbackInterceptor.class, () -> new TurnRollbackInterceptor(jobMethodsByBean));
         // Ahead-of-time processing cannot generate code for a supplier

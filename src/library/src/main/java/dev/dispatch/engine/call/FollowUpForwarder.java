@@ -44,7 +44,7 @@ public final class FollowUpForwarder {
     }
 
     /** Asks for a round. Does not block. */
-    public synchronized void wake(RosterId source) {
+    synchronized void wake(RosterId source) {
         woken.add(source);
         if (active.add(source)) {
             scheduler.accept(() -> runRound(source), Duration.ZERO);

@@ -374,7 +374,7 @@ public final class SaveLog {
     /**
      * Whether this replica was found to have all that the store has, in this epoch of the member list or a later one.
      */
-    public boolean isComparedIn(long epoch) {
+    boolean isComparedIn(long epoch) {
         return comparedIn >= epoch;
     }
 

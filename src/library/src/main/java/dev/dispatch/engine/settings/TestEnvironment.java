@@ -55,7 +55,7 @@ public final class TestEnvironment {
     }
 
     /** Whether this is an isolated test that asks for no store, so that the store of the application is ignored. */
-    public boolean dropsStore() {
+    boolean dropsStore() {
         return isIsolated && !isSetByTest("dispatch.store.type", "dispatch.store.file", "dispatch.store.url");
     }
 

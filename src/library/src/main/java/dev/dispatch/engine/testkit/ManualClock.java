@@ -96,7 +96,7 @@ public final class ManualClock {
     }
 
     /** Returns an action that resets the time and all workers to their present state, and closes later watches. */
-    public Runnable savepoint() {
+    Runnable savepoint() {
         long then = now;
         List<Runnable> savepoints =
                 rosters.stream().map(ManualRoster::savepoint).toList();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** The Compact types of what is sent to rosters of heroes and to planned terminations, and of the answers. */
-public final class HeroProtocol {
+final class HeroProtocol {
     public static List<CompactType<?>> types() {
         var takeTurns = recordType("dispatch.take-turns", HeroCommand.TakeTurns.class);
         return ProtocolTypes.with(

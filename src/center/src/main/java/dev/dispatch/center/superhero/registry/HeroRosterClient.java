@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Sends commands and queries to the rosters of heroes, and retries them while centers come and go. With
  * {@code dispatch.store.acknowledge=stored}, a command also waits until the store has its change. Thread-safe.
  */
-public final class HeroRosterClient extends RetryingClient {
-    public HeroRosterClient(
+final class HeroRosterClient extends RetryingClient {
+    HeroRosterClient(
             Rosters rosters,
             Instances instances,
             DispatchProperties properties,
@@ -36,7 +36,7 @@ public final class HeroRosterClient extends RetryingClient {
     }
 
     /** Executes one command for each roster, in parallel. */
-    public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
+    <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
         long start = nanoTime().getAsLong();
         int ticket = gate().admitChange();
         boolean awaitsStore =
@@ -51,7 +51,7 @@ public final class HeroRosterClient extends RetryingClient {
         return answers;
     }
 
-    public <R> R execute(int key, RosterCommand<R> command) {
+    <R> R execute(int key, RosterCommand<R> command) {
         return Objects.requireNonNull(execute(Map.of(key, command)).get(key));
     }
 

@@ -4,7 +4,7 @@ package dev.dispatch.center.superhero.registry;
 public class NameTakenException extends RuntimeException {
     private final String name;
 
-    public NameTakenException(String name) {
+    NameTakenException(String name) {
         super("There is already a superhero named '" + name + "'; choose another name");
         this.name = name;
     }

@@ -125,7 +125,7 @@ public final class HeroRoster extends Roster {
     }
 
     /** Whether this member is the home of the roster. */
-    public boolean isAt(UUID member) {
+    boolean isAt(UUID member) {
         return heroes.placements.isAt(member);
     }
 

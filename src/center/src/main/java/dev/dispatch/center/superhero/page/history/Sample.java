@@ -21,7 +21,7 @@ public record Sample(
     }
 
     /** The window of a time in epoch milliseconds. */
-    public static long windowAt(long millis) {
+    static long windowAt(long millis) {
         return millis / WINDOW_MILLIS;
     }
 }
