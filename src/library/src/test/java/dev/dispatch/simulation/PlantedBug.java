@@ -165,8 +165,8 @@ enum PlantedBug {
             MessageBugs messageBugs) {
         WorkerRoster roster = replica.roster();
         Object replacement = operation;
-        if (roster != null && operation instanceof DurableCommand call && this != NONE) {
-            DurableCommand changed = new DurableCommand(tamper(call.request(), roster, messageBugs));
+        if (roster != null && operation instanceof DurableCommand durable && this != NONE) {
+            DurableCommand changed = new DurableCommand(tamper(durable.request(), roster, messageBugs));
             changed.setHazelcastInstance(owner.instance.hazelcast);
             replacement = changed;
         } else if (roster != null
@@ -177,20 +177,21 @@ enum PlantedBug {
         return (EntryProcessor<Integer, Roster, R>) replacement;
     }
 
-    private DurableCommand.Request tamper(DurableCommand.Request call, WorkerRoster roster, MessageBugs messageBugs) {
+    private DurableCommand.Request tamper(
+            DurableCommand.Request request, WorkerRoster roster, MessageBugs messageBugs) {
         return new DurableCommand.Request(
-                call.kind(),
-                this == UPDATE_IGNORES_REVISION && call.command() instanceof WorkerCommand.UpdateWorker update
+                request.kind(),
+                this == UPDATE_IGNORES_REVISION && request.command() instanceof WorkerCommand.UpdateWorker update
                         ? withPresentRevision(update, roster)
-                        : messageBugs.tamper(call.command(), roster),
+                        : messageBugs.tamper(request.command(), roster),
                 this == CALL_SKIPS_STORE
                         ? Scenario.Mode.MEMORY.properties.store().acknowledge()
-                        : call.acknowledge(),
-                this == CALL_IGNORES_LOAD ? roster.saveLog().loadId() : call.load(),
-                this == CALL_IGNORES_DEADLINE ? Long.MAX_VALUE : call.deadline(),
-                call.since(),
-                call.caller(),
-                call.ticket());
+                        : request.acknowledge(),
+                this == CALL_IGNORES_LOAD ? roster.saveLog().loadId() : request.load(),
+                this == CALL_IGNORES_DEADLINE ? Long.MAX_VALUE : request.deadline(),
+                request.since(),
+                request.caller(),
+                request.ticket());
     }
 
     private static WorkerCommand.UpdateWorker withPresentRevision(WorkerCommand.UpdateWorker update, Roster roster) {

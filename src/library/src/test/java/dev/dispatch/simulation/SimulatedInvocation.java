@@ -202,8 +202,8 @@ final class SimulatedInvocation<R extends @Nullable Object> {
     }
 
     private Object command() {
-        return processor instanceof DurableCommand call
-                ? call.request().command()
+        return processor instanceof DurableCommand durable
+                ? durable.request().command()
                 : processor instanceof MemoryCommand inMemory ? inMemory.command() : processor;
     }
 

@@ -13,7 +13,7 @@ import java.util.UUID;
  * @param id the id of the cluster member; it changes when the center restarts or merges back into the cluster
  * @param city unique among live centers
  * @param url the URL of its console; empty while unknown
- * @param heroes the superheroes at home there, about one second old
+ * @param heroes the superheroes that live there, about one second old
  * @param turnsPerSecond averaged over the last few seconds
  * @param startedAt when its process started; for a joining center, the present time
  * @param self whether this is the center that answers

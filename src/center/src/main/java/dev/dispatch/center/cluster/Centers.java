@@ -69,7 +69,7 @@ public class Centers {
         return self;
     }
 
-    /** See {@link Instances#all}. */
+    /** All centers that have joined, the oldest first. A center that has just joined may be missing for a moment. */
     public List<Center> all() {
         return instances.all().stream().map(Center.class::cast).toList();
     }

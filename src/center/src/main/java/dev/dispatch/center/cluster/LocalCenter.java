@@ -38,7 +38,7 @@ public class LocalCenter {
         this.announcedUrl = isUrlPublic ? ownUrl : "";
     }
 
-    /** See {@link Instance#id}. */
+    /** The id of its member; a new one after it has merged back into the cluster. */
     public UUID id() {
         return instance.id();
     }

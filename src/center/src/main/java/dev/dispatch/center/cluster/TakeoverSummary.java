@@ -11,7 +11,7 @@ import java.util.Optional;
  * The takeovers with one cause, added up: one center left or was lost and others took over, or one center joined and
  * took over from others.
  *
- * @param at when the last superhero took its first turn in its new home
+ * @param at when the last superhero took its first turn at its new center
  * @param gapMillis the greatest lateness of their first turns
  * @param complete whether no center saw a partition lose all its copies at that time
  */

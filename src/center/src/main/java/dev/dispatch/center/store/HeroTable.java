@@ -320,7 +320,7 @@ class HeroTable implements StoreTable {
         }
     }
 
-    /** See {@link HeroWriter#save}. */
+    /** Saves the latest state of each hero, and returns the rows that the database rejects, with the reasons. */
     Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> heroes) {
         return database.save(run().number(), heroes);
     }
@@ -330,7 +330,7 @@ class HeroTable implements StoreTable {
         return database.find(roster.key(), name);
     }
 
-    /** See {@link HeroDatabase#endMissing}. */
+    /** Ends the heroes of a roster that live in the store, but are not among the {@code living} ones. */
     void endMissing(RosterId roster, Map<String, Long> living, long now) {
         database.endMissing(roster.key(), living, now, now);
     }

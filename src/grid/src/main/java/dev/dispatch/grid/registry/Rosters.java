@@ -162,9 +162,9 @@ public class Rosters {
     }
 
     /** Turns an exception of the call itself into a failed stage. */
-    public static <R extends @Nullable Object> CompletionStage<R> guarded(Supplier<CompletionStage<R>> call) {
+    public static <R extends @Nullable Object> CompletionStage<R> guarded(Supplier<CompletionStage<R>> request) {
         try {
-            return call.get();
+            return request.get();
         } catch (HazelcastException | IllegalStateException e) {
             return CompletableFuture.failedStage(e);
         }

@@ -57,8 +57,8 @@ public class BatchingRosters extends Rosters {
     }
 
     /**
-     * Ends attempts of a roster, and begins others if it is at home here. The stage completes when backups have done
-     * the same.
+     * Ends attempts of a roster, and begins others if this instance owns the roster. The stage completes when backups
+     * have done the same.
      */
     public CompletionStage<Exchange.Answer> exchange(int key, Exchange exchange, Exchange.Watcher watcher) {
         WorkerCommand.ExchangeOperation command =
@@ -84,12 +84,12 @@ public class BatchingRosters extends Rosters {
         return guarded(() -> transport.submit(Objects.requireNonNull(entries.get(key)), processor));
     }
 
-    /** See {@link Transport#tell}. */
+    /** Passes an object to its handler at a member. The handler must not block. Best effort. */
     public void tell(Member target, Object body) {
         transport.tell(target, body);
     }
 
-    /** See {@link Transport#lagNanos}. */
+    /** How long a message of {@link #tell} has recently waited to be sent, as a moving average. */
     public long lagNanos() {
         return transport.lagNanos();
     }

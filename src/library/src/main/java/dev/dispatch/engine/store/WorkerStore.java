@@ -189,7 +189,7 @@ public final class WorkerStore {
                 System::nanoTime);
         loop = Optional.of(created);
         member.getUserContext().put(Committer.KEY, created);
-        PeerMessage.receive(member, RelayNotifier.WakeUp.class, call -> created.requestRelay(call.workers()));
+        PeerMessage.receive(member, RelayNotifier.WakeUp.class, wakeUp -> created.requestRelay(wakeUp.workers()));
     }
 
     private void wakeOwners(Set<WorkerId> workers) {
@@ -275,7 +275,7 @@ public final class WorkerStore {
         return status;
     }
 
-    /** See {@link CommitLoop#awaitLoaded}. */
+    /** Blocks until the rosters of this instance are loaded, or until {@link CommitLoop#awaitLoaded} gives up. */
     public void awaitLoaded() {
         commitLoop().awaitLoaded();
     }

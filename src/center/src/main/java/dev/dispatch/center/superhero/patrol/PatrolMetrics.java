@@ -88,7 +88,7 @@ public class PatrolMetrics {
         takeoverGapMillis = takeover.gapMillis();
     }
 
-    /** Returns the figures for the other centers, with the number of heroes that are now at home here. */
+    /** Returns the figures for the other centers, with the number of heroes that now live here. */
     synchronized CenterReport report(Instant now, long present) {
         heroes = present;
         double taken = turns.stream().mapToDouble(Counter::count).sum();

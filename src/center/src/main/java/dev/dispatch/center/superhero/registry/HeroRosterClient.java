@@ -56,19 +56,19 @@ final class HeroRosterClient extends RetryingClient {
     }
 
     /** Makes an idempotent change to data outside the rosters, with the same gate and the same retries as a command. */
-    public <R extends @Nullable Object> R change(Supplier<CompletionStage<R>> call) {
+    public <R extends @Nullable Object> R change(Supplier<CompletionStage<R>> request) {
         int ticket = gate().admitChange();
         R answer = await(() -> {
             gate().confirmChange(ticket);
-            return call.get();
+            return request.get();
         });
         gate().confirmChange(ticket);
         return answer;
     }
 
     /** Reads data outside the rosters, with the same retries as a query. */
-    public <R extends @Nullable Object> R await(Supplier<CompletionStage<R>> call) {
-        return await(nanoTime().getAsLong(), () -> Rosters.guarded(call), any -> true);
+    public <R extends @Nullable Object> R await(Supplier<CompletionStage<R>> request) {
+        return await(nanoTime().getAsLong(), () -> Rosters.guarded(request), any -> true);
     }
 
     /** Waits until the store has all changes of a roster that were made since it was at a position. */

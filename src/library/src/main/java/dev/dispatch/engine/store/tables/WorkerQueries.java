@@ -58,7 +58,7 @@ public final class WorkerQueries {
                 kind));
     }
 
-    /** See {@link StoreReader#listEnded}. */
+    /** Reads the page for {@link StoreReader#listEnded}, which explains the parameters. */
     Roster.Slice listEnded(String kind, String search, long since, int page, int size) {
         List<Object> values = new ArrayList<>(List.of(kind, since));
         String names = "SELECT ended_at, name FROM dispatch_workers WHERE kind = ? AND ended_at >= ?"

@@ -28,7 +28,10 @@ final class KindLanes {
         this.ordinary = gate.newLane(kind, turns, false);
     }
 
-    /** See {@link PoolTicket#beginTurn}. */
+    /**
+     * The lane of a turn. {@code job} is null unless the worker is a recurring job, and {@code isCall} says that a
+     * caller waits.
+     */
     PoolGate.Lane select(@Nullable String job, boolean isCall) {
         if (job != null) {
             return jobs.computeIfAbsent(job, name -> gate.newLane(kind, turns, false));

@@ -5,7 +5,7 @@ package dev.dispatch.center.superhero.page.history;
  *
  * @param city of the center
  * @param window number of windows since the epoch
- * @param heroes heroes at home there at the end of the window; NaN if the center has not finished the window
+ * @param heroes heroes that live there at the end of the window; NaN if the center has not finished the window
  * @param lateMillis the maximum lateness of a turn in the window
  */
 public record Sample(
