@@ -7,7 +7,6 @@ import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.store.StoreLoop;
 import dev.dispatch.grid.store.StoreStatus;
-import dev.dispatch.grid.store.TableMaintenance;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -64,8 +63,8 @@ final class WriteBehindLoop extends StoreLoop<StoreStatus> {
         Map<RosterId, UnsavedChanges> unsaved = stored.findUnsaved(own, 0);
         report(unsaved, stored.retain(unsaved.keySet()), start);
         hasOwnChanges = status.unsaved() > 0;
-        if (maintenance.isDue()) {
-            TableMaintenance.FullSaves fullSaves = maintenance.run(own, unsaved.keySet());
+        if (isMaintenanceDue()) {
+            FullSaves fullSaves = maintain(own, unsaved.keySet());
             stored.requireFullSave(fullSaves.rosters());
             isRestoringRows |= fullSaves.areForLostRows();
         }
@@ -79,7 +78,7 @@ final class WriteBehindLoop extends StoreLoop<StoreStatus> {
             });
         }
         stored.retryRejected(isLast);
-        boolean hasMore = stored.saveNext(unsaved, maintenance::isDue);
+        boolean hasMore = stored.saveNext(unsaved, this::isMaintenanceDue);
         isRestoringRows &= stored.hasPendingFullSaves();
         if (isLast && !hasMore) {
             saveRestOfCluster();

@@ -1,6 +1,7 @@
 package dev.dispatch.grid.store;
 
 import dev.dispatch.grid.registry.Rosters;
+import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.Terms;
 import dev.dispatch.grid.sql.StoreException;
@@ -8,6 +9,7 @@ import dev.dispatch.grid.time.Loop;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -28,15 +30,19 @@ public abstract class StoreLoop<S extends StoreStatus> {
     /** How long a stop waits for the last save after its latest progress. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
+    private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(StoreLoop.class);
+
+    /** The rosters that need a full save, and whether lost rows are the reason. */
+    public record FullSaves(Set<RosterId> rosters, boolean areForLostRows) {}
 
     public final ServedRosters rosters = new ServedRosters();
     public final LostRowCheck lostRows;
-    public final TableMaintenance maintenance;
     public final CommitDelay delay;
     public final S status;
     public final InstantSource clock;
     public final LongSupplier nanoTime;
+    private final StoreTable table;
     private final ErrorHandler failures;
     private final Loop loop;
     private long backoffMillis;
@@ -44,10 +50,17 @@ public abstract class StoreLoop<S extends StoreStatus> {
     private volatile boolean isStopping;
     private volatile boolean isWakeUpRequested;
 
+    private boolean isOpen;
+    private boolean isMaintenanceRequested = true;
+    private long maintainedAt;
+
+    /** Whether the store has lost rows, and {@link #maintain} has not asked for their full saves yet. */
+    private boolean hasLostRows;
+
     @SuppressWarnings("this-escape") // the thread starts later
     protected StoreLoop(StoreTable table, S status, ErrorHandler failures, InstantSource clock, LongSupplier nanoTime) {
+        this.table = table;
         this.lostRows = new LostRowCheck(table, rosters, clock);
-        this.maintenance = new TableMaintenance(table, lostRows, clock, nanoTime);
         this.delay = new CommitDelay(nanoTime);
         this.status = status;
         this.failures = failures;
@@ -63,7 +76,7 @@ public abstract class StoreLoop<S extends StoreStatus> {
      */
     public void open() {
         try {
-            maintenance.open();
+            openTable();
         } catch (StoreException e) {
             if (e.isPermanent()) {
                 throw new StartRefusedException(String.valueOf(e.getMessage()));
@@ -167,13 +180,14 @@ public abstract class StoreLoop<S extends StoreStatus> {
     public long step(boolean isLast) {
         try {
             if (isLast) {
-                maintenance.request(); // somebody may have just deleted the file of the store
+                isMaintenanceRequested = true; // somebody may have just deleted the file of the store
             }
             long pause = loadAndSave(isLast);
             backoffMillis = 0;
             return pause;
         } catch (StoreException e) {
-            maintenance.reconnectAfter(e);
+            table.database().reconnectAfter(e); // drops connections that may be broken
+            isOpen = false;
             backoffMillis = nextBackoff(backoffMillis);
             if (!Thread.currentThread().isInterrupted()) { // after abort(), a failure is expected
                 status.failed(String.valueOf(e.getMessage()));
@@ -182,11 +196,11 @@ public abstract class StoreLoop<S extends StoreStatus> {
             backoffMillis = MIN_BACKOFF_MILLIS;
             failures.handleError(e);
         }
-        maintenance.request();
+        isMaintenanceRequested = true;
         if (!isLast) {
             return backoffMillis;
         }
-        return !maintenance.hasLostRows() && maySkipLastSave() ? DONE : MIN_BACKOFF_MILLIS;
+        return !hasLostRows && maySkipLastSave() ? DONE : MIN_BACKOFF_MILLIS;
     }
 
     /** The work of one {@link #step}, with the same parameter and result. */
@@ -204,6 +218,49 @@ public abstract class StoreLoop<S extends StoreStatus> {
     /** Whether the step before the present one has failed. */
     protected final boolean isRetrying() {
         return backoffMillis > 0;
+    }
+
+    /** Whether the next step must {@link #maintain} the table, as after the start or a failure. */
+    protected final boolean isMaintenanceRequested() {
+        return isMaintenanceRequested;
+    }
+
+    protected final boolean isMaintenanceDue() {
+        return isMaintenanceRequested || nanoTime.getAsLong() - maintainedAt >= MAINTENANCE_INTERVAL.toNanos();
+    }
+
+    /**
+     * Keeps the table usable: opens it again after a failure, runs its periodic work, and checks that it has not lost
+     * rows. {@code own} are the rosters of this instance, and {@code loaded} is the part of them that is in memory.
+     */
+    protected final FullSaves maintain(Set<RosterId> own, Set<RosterId> loaded) {
+        long start = nanoTime.getAsLong();
+        table.database().maintainConnections(() -> table.createsFile(own), this::fileReplaced);
+        if (!isOpen) {
+            openTable();
+        }
+        Set<RosterId> outdated = table.maintain(loaded, clock.millis());
+        if (lostRows.hasLostRows(loaded)) {
+            log.warn("{} has lost rows; saving all again", table.database().place);
+            hasLostRows = true;
+        }
+        maintainedAt = start;
+        isMaintenanceRequested = false;
+        if (hasLostRows && !loaded.isEmpty()) {
+            hasLostRows = false;
+            return new FullSaves(loaded, true);
+        }
+        return new FullSaves(outdated, false);
+    }
+
+    private void openTable() {
+        table.open();
+        isOpen = true;
+    }
+
+    private void fileReplaced() {
+        hasLostRows = true;
+        isOpen = false;
     }
 
     public final void recordProgress() {

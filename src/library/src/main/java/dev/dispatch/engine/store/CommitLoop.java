@@ -202,7 +202,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
             lostRows.reset();
             loader.expectMissing();
         }
-        if (maintenance.isRequested()) { // as after each step that has failed
+        if (isMaintenanceRequested()) { // as after each step that has failed
             compareWithin(0); // a save that has failed may have committed all the same
             relay.requestPass(); // the failure may have dropped the workers of wake-up calls
         }
@@ -252,13 +252,13 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
      */
     private long standBy(boolean mayStop) {
         nextReview.shortenTo(0); // the first step with a permit begins with a review
-        if (maintenance.isDue()) {
+        if (isMaintenanceDue()) {
             owned.refresh();
             if (mayStop && status.unsaved() == 0) {
                 return DONE;
             }
             try {
-                maintenance.run(owned.ids(), Set.of());
+                maintain(owned.ids(), Set.of());
             } catch (StoreException e) {
                 hasCommitFailed = false; // reads fail too, so the next successful read ends this outage
                 throw e;
@@ -414,7 +414,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         Answers<RosterId, Summary> answers = owned.refresh();
         Map<RosterId, Summary> summaries = answers.given();
         owned.retainConfirmedMarks(summaries);
-        if (maintenance.isDue()) {
+        if (isMaintenanceDue()) {
             repairLostRows();
         }
         compareIfDue(summaries, permit.epoch());
@@ -676,7 +676,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
      * must then save all their workers again. Returns whether there are such rosters.
      */
     private boolean repairLostRows() {
-        needFullSave.addAll(maintenance.run(owned.ids(), owned.loaded()).rosters());
+        needFullSave.addAll(maintain(owned.ids(), owned.loaded()).rosters());
         if (needFullSave.isEmpty()) {
             return false;
         }
