@@ -330,7 +330,7 @@ class HeroTable implements StoreTable {
         return database.find(roster.key(), name);
     }
 
-    /** Ends the heroes of a roster that live in the store, but are not among the {@code living} ones. */
+    /** Ends the stored heroes of a roster that were enlisted before {@code now}, but are not {@code living}. */
     void endMissing(RosterId roster, Map<String, Long> living, long now) {
         database.endMissing(roster.key(), living, now, now);
     }

@@ -29,7 +29,7 @@ final class HazelcastMember implements LocalMember {
     /**
      * The answer to a ping.
      *
-     * @param actsWithSender whether the instance sees the sender, and has no unresolved loss, freeze or eviction
+     * @param actsWithSender whether the instance sees the sender, and has no reason to stop acting, such as an eviction
      * @param seenAt the last heartbeat that the instance has written; 0 if it lacks the database, or has stopped
      */
     record Pong(boolean actsWithSender, long seenAt) {}
