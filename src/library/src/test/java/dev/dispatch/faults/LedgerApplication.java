@@ -7,7 +7,6 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.internal.partition.IPartition;
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.grid.member.network.Retry;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;
@@ -23,7 +22,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -55,9 +56,6 @@ class LedgerApplication {
     private static final Duration PERIOD = Duration.ofMillis(500);
     private static final Duration TURN = Duration.ofMillis(50);
     private static final Stall STALL = new Stall();
-
-    /** For the calls that are not under test. They can time out on a busy machine. */
-    private static final Retry RETRY = new Retry(Cluster.PATIENCE, List.of(WorkersUnavailableException.class));
 
     private final Queue<Connection> borrowed = new ConcurrentLinkedQueue<>();
 
@@ -141,8 +139,27 @@ class LedgerApplication {
 
     @Bean
     ApplicationRunner enlistment(Workers<Ledger> ledgers) {
-        return arguments -> RETRY.invoke(() ->
+        return arguments -> retried(() ->
                 ledgers.enlist(LEDGERS.stream().collect(Collectors.toMap(name -> name, name -> Ledger.empty(false)))));
+    }
+
+    /**
+     * For the calls that are not under test, which can time out on a busy machine. This class also runs on a released
+     * library, so it must not use an internal class of Dispatch for that.
+     */
+    private static <T> T retried(Supplier<T> call) {
+        long start = System.nanoTime();
+        while (true) {
+            try {
+                return call.get();
+            } catch (WorkersUnavailableException e) {
+                if (System.nanoTime() - start > Cluster.PATIENCE.toNanos()
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+            }
+        }
     }
 
     private Object answer(ApplicationContext context, String call, List<String> arguments) throws SQLException {
@@ -158,7 +175,7 @@ class LedgerApplication {
             case "append" ->
                 ledgers.call(arguments.get(0), Append.of(arguments)).turns();
             case "list" ->
-                RETRY.invoke(() -> ledgers.stream()
+                retried(() -> ledgers.stream()
                         .map(worker -> facts(worker.name(), worker.state()))
                         .collect(joining(" ")));
             case "stored" ->
