@@ -16,8 +16,8 @@ import java.util.List;
  */
 public record Turn(int number, Instant dueAt, Outcome outcome, int health) {
     /**
-     * Turns replayed before the requested ones. In so many turns, a hero is at full health at least once, unless it
-     * hardly ever rests.
+     * How many turns are replayed before the requested ones. A hero almost always reaches full health in that many
+     * turns. The exception is a hero that rests very rarely.
      */
     private static final int WARM_UP = 10_000;
 
@@ -51,8 +51,8 @@ public record Turn(int number, Instant dueAt, Outcome outcome, int health) {
      * Replays the last turns of a living hero, newest first. Replays at most some 10,000 turns, unless heroes cannot
      * recover.
      *
-     * @return empty if the replay does not end in the hero's present state: some turns were taken under other rules, or
-     *     the hero has lived long and hardly ever rests. The counts are compared only if all turns are replayed
+     * @return empty if the replay does not end in the hero's present state. That happens if some turns were taken under
+     *     other rules, or if an old hero rests very rarely. The counts are compared only if all turns are replayed
      */
     public static List<Turn> last(WorkerSnapshot hero, TurnRules rules, int limit) {
         List<Turn> turns = new ArrayList<>();
