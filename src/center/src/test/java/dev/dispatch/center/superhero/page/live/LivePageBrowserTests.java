@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
@@ -105,6 +107,27 @@ class LivePageBrowserTests {
                 browser.run("return Math.round(document.querySelector('#events li').getBoundingClientRect().bottom)");
 
         assertThat((Long) bottom).isLessThan(800);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {320, 360, 390})
+    void onAPhoneTheSearchFieldHoldsAName(int width) {
+        browser.resize(width, 844);
+
+        assertThat(browser.show("/").find("#search").getSize().getWidth()).isGreaterThan(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {744, 768, 800, 834})
+    void onATabletPausingDoesNotMoveThePage(int width) {
+        browser.resize(width, 1024);
+        browser.show("/").awaitText("#connection", "Live");
+        int top = browser.find("#main").getLocation().getY();
+
+        browser.click("#pause");
+        browser.awaitText("#connection", "Updates paused");
+
+        assertThat(browser.find("#main").getLocation().getY()).isEqualTo(top);
     }
 
     @Test
