@@ -23,8 +23,7 @@ export function kindPage(kindName, refresh) {
     write($("small a", item), worker);
   }
 
-  // During a deploy, an instance of an earlier version can answer
-  function showFailedCalls(causes = []) {
+  function showFailedCalls(causes) {
     $("#failed-calls").hidden = !causes.length;
     reconcile($("#failed-calls ul"), causes.map((each) => ({ ...each, name: each.cause })), (item, group) => showCause(item, group.calls, group));
   }

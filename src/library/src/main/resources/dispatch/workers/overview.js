@@ -25,8 +25,7 @@ export function showKinds(kinds) {
       write(link, text, workers && TONES[status]);
     }
     showMail(row, kind);
-    // During a deploy, an instance of an earlier version can answer
-    if (kind.recent) showActivity(row, kind.recent, minutes);
+    showActivity(row, kind.recent, minutes);
   });
 }
 

@@ -1,6 +1,6 @@
 // The pause of a whole kind: a notice on each page, and a button on the page of the kind
 import { perform } from "./actions.js";
-import { get, post } from "./api.js";
+import { post } from "./api.js";
 import { $, reconcile, write } from "./dom.js";
 import { time } from "./texts.js";
 
@@ -13,9 +13,6 @@ const ACTIONS = {
   resume: { verb: "Resume", done: "Resumed", consequence: "Missed turns and waiting messages begin at once. Workers that you paused individually stay paused." },
 };
 
-/** During a deploy, an instance of an earlier version can answer. */
-export const loadPauses = () => get("pauses").catch((problem) => (problem.status === 404 ? [] : Promise.reject(problem)));
-
 function bind(button, action, kindName, refresh) {
   const { verb, done, consequence } = ACTIONS[action];
   const description = `the whole kind ${kindName}`;
@@ -25,11 +22,10 @@ function bind(button, action, kindName, refresh) {
 }
 
 export function showPauses(pauses, refresh) {
-  reconcile($("#pauses"), pauses.map((pause) => ({ ...pause, name: pause.kind })), (notice, { name, user, since, partial }) => {
+  reconcile($("#pauses"), pauses.map((pause) => ({ ...pause, name: pause.kind })), (notice, { name, user, since }) => {
     write($("strong", notice), `The kind ${name} is paused.`);
     write($("bdi", notice), user ?? "Somebody");
     write($(".since", notice), time(since));
-    $(".partial", notice).hidden = !partial;
     bind($("button", notice), "resume", name, refresh);
   });
 }

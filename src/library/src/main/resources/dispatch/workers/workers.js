@@ -3,7 +3,7 @@ import { base, get, kindUrl } from "./api.js";
 import { $, reconcile, write } from "./dom.js";
 import { kindPage } from "./kind.js";
 import { showDepartures, showInstances, showKinds, showWarnings } from "./overview.js";
-import { loadPauses, showPauses } from "./pauses.js";
+import { showPauses } from "./pauses.js";
 import { number } from "./texts.js";
 import { showWaiting } from "./waiting.js";
 import { workerPage } from "./worker.js";
@@ -25,7 +25,7 @@ let lastMillis = 0;
 
 async function load() {
   // First: without an active instance, the other calls fail
-  const [instances, pauses] = await Promise.all([get("instances", kindName ? WARNING_MILLIS : 0), loadPauses()]);
+  const [instances, pauses] = await Promise.all([get("instances", kindName ? WARNING_MILLIS : 0), get("pauses")]);
   const isPaused = (name) => pauses.some((pause) => pause.kind === name);
   showPauses(pauses, refresh);
   showWarnings(instances);

@@ -169,7 +169,6 @@ final class KindDirectory {
         return member.getAttributes()
                 .getOrDefault(MemberConfig.KINDS, "")
                 .lines()
-                .filter(line -> line.contains("\t")) // an older version has only names
                 .map(Description::parse)
                 .filter(kind -> !own.contains(kind.name()));
     }

@@ -23,8 +23,8 @@ import java.lang.annotation.Target;
  *       can also discard a message whose {@code receive} has run.
  * </ul>
  *
- * <p>A worker handles its messages one by one while the kind has a {@code rate} or {@code await-store}, while an
- * instance runs an older Dispatch that does not know {@code @Pipelined}, and shortly after a crash.
+ * <p>A worker handles its messages one by one while the kind has a {@code rate} or {@code await-store}, and shortly
+ * after a crash.
  *
  * <p>If a message crashes its instance, it can take one more crash than usual until it becomes a dead letter.
  */

@@ -21,7 +21,6 @@ import dev.dispatch.engine.store.outbox.ApplyOutbox;
 import dev.dispatch.engine.store.tables.InstanceTable;
 import dev.dispatch.grid.member.CompactType;
 import dev.dispatch.grid.member.MemberConfig;
-import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.member.transport.SampleBatch;
 import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.grid.metrics.TaskFailures;
@@ -77,7 +76,6 @@ public final class WireFormat {
         types.values().forEach(this::addType);
         ORDINALS.forEach((type, name) -> facts.put("ordinals " + name, String.join(" ", constants(type))));
         addConstants("history-outcome", History.Outcome.class);
-        addConstants("feature", ProtocolFeature.class);
         WireSamples.of(withStore).forEach((name, sample) -> facts.put("sample " + name, sample));
         addClassNames();
         addMember();

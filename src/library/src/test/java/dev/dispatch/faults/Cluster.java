@@ -27,9 +27,6 @@ class Cluster implements AutoCloseable {
     /** The longest wait. To see a failure sooner, set the system property {@code patience} to fewer seconds. */
     static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("patience", 180));
 
-    /** If the system property {@code mixed} names another checkout, one instance runs its version of Dispatch. */
-    private static final @Nullable String OTHER_VERSION = System.getProperty("mixed");
-
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration DUMP = Duration.ofSeconds(2);
 
@@ -51,7 +48,6 @@ class Cluster implements AutoCloseable {
 
     private Host databaseHost = network.add();
     private DatabaseServer database;
-    private @Nullable Instance ofOtherVersion;
 
     /**
      * Starts no instance yet.
@@ -111,11 +107,6 @@ class Cluster implements AutoCloseable {
 
     /** Starts an instance, and does not wait. */
     Instance start(Host host, String... settings) throws IOException {
-        if (OTHER_VERSION != null && !instances.contains(ofOtherVersion)) {
-            ofOtherVersion = start(InstanceCommand.ofCheckout(Path.of(OTHER_VERSION)), host, settings);
-            note(ofOtherVersion + " runs the Dispatch of " + OTHER_VERSION);
-            return ofOtherVersion;
-        }
         return start(java, host, settings);
     }
 

@@ -32,14 +32,6 @@ final class InstanceCommand {
         return jvm(Stream.concat(jars(), ownClasses()), MAIN);
     }
 
-    /** Starts the application with the Dispatch of another checkout, which must be built. */
-    static List<String> ofCheckout(Path root) {
-        Stream<String> dispatch = Stream.of("library", "grid")
-                .map(module -> root.resolve("src/" + module + "/target/classes").toString());
-        Stream<String> tests = ownClasses().filter(entry -> name(entry).contains("test"));
-        return jvm(Stream.of(jars(), dispatch, tests).flatMap(entries -> entries), MAIN);
-    }
-
     /** Starts an {@link AccountApplication}, which ends when its heap is full. */
     static List<String> accounts(int heapMegabytes) {
         Stream<String> further =

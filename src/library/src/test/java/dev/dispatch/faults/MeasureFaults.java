@@ -46,10 +46,6 @@ public final class MeasureFaults {
         }
         Path logs = Files.createTempDirectory(
                 Files.createDirectories(Path.of("target").toAbsolutePath()), "faults-");
-        if (series.stream().anyMatch(each -> each.scenarios().contains(Scenario.PIPELINE_RELEASE_JOINS))) {
-            InstanceCommand.execute(
-                    List.of(".ci/build-commit", PipelineFaults.RELEASE, "starter"), logs.resolve("release.log"));
-        }
         List<Row> rows = run(series, runs, InstanceCommand.withClassArchive(logs), logs);
         System.out.println(Row.header());
         rows.forEach(System.out::println);

@@ -12,9 +12,6 @@ import org.springframework.util.function.ThrowingConsumer;
 
 /** Faults that hit a busy worker of a pipelined kind. */
 record PipelineFaults(Run run, Cluster cluster, Row row) {
-    /** The last release that knows no pipelines. */
-    static final String RELEASE = "9ad7f5fa";
-
     /** A crash in the pipeline, and the three crashes after which any message becomes a dead letter. */
     private static final int CRASHES = 4;
 
@@ -38,25 +35,6 @@ record PipelineFaults(Run run, Cluster cluster, Row row) {
                         owner.ask("replicas " + name).startsWith(owner.host().address() + " "))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    /** The released instance gets workers and backups, and then the owner of the busy worker is killed. */
-    void joinRelease(TallySenders senders) throws IOException {
-        List<String> command =
-                InstanceCommand.ofCheckout(Path.of("target/commits", RELEASE).toAbsolutePath());
-        Instance released =
-                cluster.start(Scenario.pipelined(command), cluster.network().add());
-        cluster.awaitWhole();
-        cluster.awaitSafe();
-        senders.awaitAnswers();
-        int before = senders.pipelined();
-        senders.awaitAnswers();
-        row.require(senders.pipelined() == before, "pipelines beside a version without them");
-
-        run.processes().killAndRestart(run.without(List.of(released)).subList(0, 1), Run.AFTER_KILL);
-        senders.awaitAnswers();
-        cluster.stop(List.of(released));
-        cluster.await("pipelines had resumed", () -> senders.pipelined() > before);
     }
 
     /** A message in the middle of a mailbox ends each process that handles it. The instances restart at once. */

@@ -68,7 +68,6 @@ enum Scenario {
             postgresql(3),
             run -> run.pipelines().during(senders -> run.network().cutOff(true))),
     PIPELINE_CRASH(postgresql(3), run -> run.pipelines().crashInPipeline()),
-    PIPELINE_RELEASE_JOINS(postgresql(3), run -> run.pipelines().during(run.pipelines()::joinRelease)),
     DEFAULT_DISCOVERY(
             postgresql(1, Scenario.DEFAULT),
             run -> run.network().refuse(false, "dispatch.cluster.discovery", Scenario.DEFAULT)),

@@ -84,7 +84,6 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         methods.put("host", none -> "");
         methods.put("process", none -> instance.process);
         methods.put("processes", none -> instance.processes);
-        methods.put("allKnow", feature -> true);
         methods.put("memberIds", none -> instance.processes);
         methods.put("isOutnumbered", none -> instance.merges.isOutnumbered());
         Gate gate = gate();

@@ -6,7 +6,6 @@ import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.grid.cluster.checks.MemberHistory;
 import dev.dispatch.grid.member.HostName;
 import dev.dispatch.grid.member.MemberConfig;
-import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.roster.MembershipView;
 import dev.dispatch.grid.settings.DispatchProperties;
 import java.time.Duration;
@@ -43,9 +42,9 @@ public class Instances {
 
     /** A cache of what each call and each exchange needs to know about the members. */
     private record View(
-            Set<Member> members, Set<UUID> ids, Set<UUID> processes, long dataMembers, Set<ProtocolFeature> features) {}
+            Set<Member> members, Set<UUID> ids, Set<UUID> processes, long dataMembers) {}
 
-    private volatile View view = new View(Set.of(), Set.of(), Set.of(), 0, Set.of());
+    private volatile View view = new View(Set.of(), Set.of(), Set.of(), 0);
 
     Instances(
             HazelcastInstance hazelcast,
@@ -133,11 +132,6 @@ public class Instances {
         return view().processes();
     }
 
-    /** Whether all members know a feature, including those that are still joining. */
-    public boolean allKnow(ProtocolFeature feature) {
-        return view().features().contains(feature);
-    }
-
     @SuppressWarnings("ReferenceEquality") // Hazelcast keeps the set until a member joins, leaves or changes its role
     private View view() {
         Set<Member> members = cluster.getMembers();
@@ -150,8 +144,7 @@ public class Instances {
                             .filter(member -> member.getAttribute(MemberConfig.PROCESS) != null)
                             .map(MemberConfig::processOf)
                             .collect(Collectors.toUnmodifiableSet()),
-                    members.stream().filter(member -> !member.isLiteMember()).count(),
-                    ProtocolFeature.knownToAll(members));
+                    members.stream().filter(member -> !member.isLiteMember()).count());
             view = last;
         }
         return last;

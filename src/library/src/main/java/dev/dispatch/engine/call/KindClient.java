@@ -22,7 +22,6 @@ import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.engine.turn.pool.PoolGate;
-import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.PageRequest;
 import dev.dispatch.grid.registry.RosterClient;
@@ -342,11 +341,6 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
     @Override
     public long clusterTime() {
         return opened().cluster().instances().clusterTime();
-    }
-
-    @Override
-    public boolean allKnow(ProtocolFeature feature) {
-        return opened().cluster().instances().allKnow(feature);
     }
 
     @Override

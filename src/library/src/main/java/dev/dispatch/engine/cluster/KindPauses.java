@@ -8,7 +8,6 @@ import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.grid.member.PeerQuery;
-import dev.dispatch.grid.member.ProtocolFeature;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -28,8 +27,7 @@ import org.slf4j.LoggerFactory;
  * pass the pauses on} to each new member. Thread-safe.
  *
  * <p>Rosters know nothing of a paused kind, because the turn loop only stops asking for turns. So each worker keeps its
- * own pause, and old backups replay nothing new. The pause is a row of {@code dispatch_cluster}, because each heartbeat
- * reads that table, and a new script would block a rollback.
+ * own pause.
  */
 public final class KindPauses {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -83,7 +81,6 @@ public final class KindPauses {
             }
         });
         member.getCluster().getMembers().stream()
-                .filter(ProtocolFeature.KIND_PAUSE::isKnownTo)
                 .findFirst()
                 .ifPresent(oldest -> exchangeWith(oldest)
                         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -158,7 +155,6 @@ public final class KindPauses {
     /** Retries until the peer has answered or left. */
     private CompletableFuture<@Nullable Void> exchangeWith(Member peer) {
         if (peer.localMember()
-                || !ProtocolFeature.KIND_PAUSE.isKnownTo(peer)
                 || !member.getLifecycleService().isRunning()
                 || !member.getCluster().getMembers().contains(peer)) {
             return CompletableFuture.completedFuture(null);

@@ -74,11 +74,11 @@ public record ConsoleRoutes(
         KindsController kindsApi = new KindsController(kinds);
         WorkersController workers = new WorkersController(kinds, store, instances, traceUrl);
         ActionsController actions = new ActionsController(kinds);
-        DeadLetterSearch search = new DeadLetterSearch(instances, store);
+        DeadLetterSearch search = new DeadLetterSearch(store);
         MessagesController messages = new MessagesController(kinds, search);
         MessageActionsController messageActions = new MessageActionsController(kinds, search);
         InstancesController instancesApi = new InstancesController(instances, overview);
-        PausesController pausesApi = new PausesController(kinds, pauses, instances);
+        PausesController pausesApi = new PausesController(kinds, pauses);
         String api = root + "/api/workers";
 
         String kind = api + "/{kind}";

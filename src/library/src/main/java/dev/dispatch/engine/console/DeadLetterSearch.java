@@ -4,7 +4,6 @@ import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.model.value.MessageSelection;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.registry.RosterClient;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,12 +19,12 @@ import org.springframework.util.Assert;
 import org.springframework.web.server.ResponseStatusException;
 
 /**
- * Resolves a search of the JSON of dead letters to their ids. No command carries the text, because a roster of an
- * earlier version would ignore it, and discard all dead letters.
+ * Resolves a search of the JSON of dead letters to their ids. A command cannot carry the text instead, because
+ * a roster lacks the JSON that has moved to the store.
  *
  * <p>The search ignores case, and reads all stored dead letters of the kind.
  */
-record DeadLetterSearch(Supplier<Instances> instances, Supplier<Optional<WorkerStore>> store) {
+record DeadLetterSearch(Supplier<Optional<WorkerStore>> store) {
 
     /** Returns a client that sees only the dead letters whose JSON contains the text, or all if the text is null. */
     MailClient narrow(KindClient<?> kind, MessageSelection selection, @Nullable String text) {
@@ -34,11 +33,6 @@ record DeadLetterSearch(Supplier<Instances> instances, Supplier<Optional<WorkerS
         }
         Assert.isTrue(!text.isEmpty(), "body must not be empty");
         KindLookup.checkJsonText("body", text);
-        if (!instances.get().allKnow(ProtocolFeature.DEAD_LETTER_SEARCH)) {
-            throw new ResponseStatusException(
-                    HttpStatus.CONFLICT,
-                    "An instance of an earlier version of Dispatch cannot search messages. Search again after the deploy");
-        }
         Map<Integer, Set<UUID>> matches = new HashMap<>();
         BiConsumer<Integer, Set<UUID>> add = (key, ids) ->
                 matches.computeIfAbsent(key, any -> new HashSet<>()).addAll(ids);

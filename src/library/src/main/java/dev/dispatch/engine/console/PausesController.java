@@ -3,7 +3,6 @@ package dev.dispatch.engine.console;
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.KindPauses;
 import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
 import java.security.Principal;
@@ -19,33 +18,28 @@ import org.springframework.web.servlet.function.ServerResponse;
  *
  * <p>The lateness of a paused kind raises no alert, but a pause of over an hour does.
  */
-record PausesController(KindLookup kinds, Supplier<KindPauses> pauses, Supplier<Instances> instances) {
+record PausesController(KindLookup kinds, Supplier<KindPauses> pauses) {
     private static final int MAX_BODY_BYTES = 4_096;
 
     /**
      * The pause of a kind.
      *
      * @param user null if that is unknown
-     * @param partial whether instances of an earlier version ignore the pause
      */
-    record PauseResource(String kind, @Nullable String user, Instant since, boolean partial) {}
+    record PauseResource(String kind, @Nullable String user, Instant since) {}
 
-    record Outcome(boolean paused, boolean partial) {}
+    record Outcome(boolean paused) {}
 
     ServerResponse list(ServerRequest request) {
         Http.parameters(request);
         return Http.json(kinds.all().get().values().stream()
                 .flatMap(client -> client.kindPause().stream())
-                .map(this::describe)
+                .map(PausesController::describe)
                 .toList());
     }
 
-    private PauseResource describe(KindPause pause) {
-        return new PauseResource(pause.kind(), pause.user().isEmpty() ? null : pause.user(), pause.at(), isPartial());
-    }
-
-    private boolean isPartial() {
-        return !instances.get().allKnow(ProtocolFeature.KIND_PAUSE);
+    private static PauseResource describe(KindPause pause) {
+        return new PauseResource(pause.kind(), pause.user().isEmpty() ? null : pause.user(), pause.at());
     }
 
     ServerResponse pauseOrResume(ServerRequest request) throws IOException {
@@ -67,6 +61,6 @@ record PausesController(KindLookup kinds, Supplier<KindPauses> pauses, Supplier<
             throw e;
         }
         AuditLog.log(request, change);
-        return Http.json(new Outcome(isPaused, isPaused && isPartial()));
+        return Http.json(new Outcome(isPaused));
     }
 }

@@ -99,7 +99,7 @@ public final class Rehearsal {
         PendingRow row = new PendingRow(new RosterId(NAME, 0), receipt, "ENLIST", worker, null, now, false, false);
         ApplyOutbox.Change change = new ApplyOutbox.Change(row, null, ApplyOutbox.Verdict.READY, null, KeyCheck.NONE);
         Mark stored = submit(new WorkerCommand.IfCompared<>(EPOCH, new WorkerCommand.FindStoredMark()));
-        submit(new ApplyOutbox(stored, List.of(change), 1, now, now, true));
+        submit(new ApplyOutbox(stored, List.of(change), 1, now, now));
     }
 
     private Exchange.Answer exchange(List<TurnResult> results) {

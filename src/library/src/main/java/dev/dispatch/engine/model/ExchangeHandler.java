@@ -117,7 +117,7 @@ final class ExchangeHandler {
 
     private Answer serveOwner(Exchange exchange, Request request, @Nullable Watcher watcher) {
         clock.set(exchange.now(), exchange.clusterTime());
-        if (attempts.isMerged() && request.rewindsAfterMerge()) {
+        if (attempts.isMerged()) {
             clock.rewindAfterMerge(exchange.now());
         }
         roster.expire(exchange.now());

@@ -107,7 +107,6 @@ final class RunningAttempts {
         if (entry == null || !result.belongsTo(entry.attempt())) {
             return;
         }
-        // Released replicas count a rejection as a failure. That is harmless, because only the charts read the counts
         if (result.outcome() != TurnResult.Outcome.POSTPONED && !(entry.isReceiving() && result.isRejection())) {
             statistics.recordResult(result, now);
         }

@@ -76,10 +76,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>Add an {@link Event} and its method here. {@link #pause} is a short example.
  *   <li>Call the method from {@link CommandHandler}, which must deduplicate the command.
  *   <li>Add a {@code WorkerCommand} like {@code ControlWorkers}, and register its type in {@code WorkerProtocol}.
- *   <li>Add a method with a default to {@code Workers}, and send the command from {@code KindWorkers}, after the checks
- *       that its {@code pause} makes.
- *   <li>An older instance cannot run the command. So add a {@code ProtocolFeature}, and send the command only while all
- *       instances know that feature.
+ *   <li>Add a method to {@code Workers}, and send the command from {@code KindWorkers}, after the checks that its
+ *       {@code pause} makes.
+ *   <li>An instance of the last release cannot run the command. So follow "Change what members send" in
+ *       CONTRIBUTING.md.
  * </ol>
  *
  * <p>In all methods, {@code slot} is the worker's index in {@link EntryColumns}, and {@code entry} must be the present
@@ -272,7 +272,7 @@ final class WorkerLifecycle {
         Event.FINISH.check(entry, ENDED);
         commitTurn(slot, entry, result, Roster.NEVER, now);
         changes.saveLater(slot);
-        remove(slot, Tombstone.Cause.FALLEN, now); // the released name for an end by the worker itself
+        remove(slot, Tombstone.Cause.FALLEN, now); // the cause of each end by the worker itself
     }
 
     private void commitTurn(int slot, WorkerEntry entry, TurnResult result, long dueAt, long now) {

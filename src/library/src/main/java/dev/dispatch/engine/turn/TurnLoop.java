@@ -22,7 +22,6 @@ import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.engine.turn.pool.PoolLimit;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.member.transport.BatchScope;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.WorkerSnapshot;
@@ -294,21 +293,18 @@ public final class TurnLoop<S> {
     private int fetch(RosterLink link, int capacity, boolean skipsBacklog, long now) {
         int limit = link.mayRequestTurns() ? capacity : 0;
         Exchange.Request request = Exchange.Request.of(processes, limit, option -> switch (option) {
-            // Without a store, the sides of a split merge later. After a freeze, this instance must assume that it is
-            // on the
-            // smaller side. Otherwise a change here would win that merge against all that the others did meanwhile
+            // Without a store, the sides of a split merge later. After a freeze, this instance must assume that it
+            // is on the smaller side. Otherwise a change here would win that merge against all that the others did
             case IN_MINORITY -> isOutnumbered || isSuspended;
             // Workers that are suspected of crashing instances run one at a time, so the next crash shows the culprit
             case TAKES_SUSPECT -> link.hasDueSuspect() && !links.runsSuspect();
             case AWAITS_STORE -> kind.settings().awaitStore();
             // A turn must not act on a state that a crash can undo. So it waits for the save of the command that has
-            // set
-            // its state, unless the store is away
+            // set its state, unless the store is away
             case AWAITS_COMMANDS -> committer != null && committer.outage() == null;
             case ONLY_CALLED -> !phase.takesScheduledTurns() && !phase.isEnding();
             case RECORDS_ATTEMPTS -> kind.isRecurring();
             case SKIPS_BACKLOG -> skipsBacklog;
-            case REWINDS_AFTER_MERGE -> client.instances().allKnow(ProtocolFeature.REWIND_AFTER_MERGE);
         });
         send(link, request, now);
         return limit;
@@ -481,7 +477,7 @@ public final class TurnLoop<S> {
      */
     private int fetchForCallers(int capacity, int share, long now) {
         List<RosterLink> called = links.called(now);
-        if (called.isEmpty() || !mayCallsSkipBacklog()) {
+        if (called.isEmpty() || !phase.takesScheduledTurns()) {
             return capacity;
         }
         if (capacity == 0 && mayCallExceedCapacity()) {
@@ -494,10 +490,6 @@ public final class TurnLoop<S> {
             }
         }
         return left;
-    }
-
-    private boolean mayCallsSkipBacklog() {
-        return phase.takesScheduledTurns() && client.instances().allKnow(ProtocolFeature.CALLS_SKIP_BACKLOG);
     }
 
     /**
@@ -556,8 +548,7 @@ public final class TurnLoop<S> {
     private boolean usesPipelines() {
         return kind.isPipelined()
                 && Double.isInfinite(kind.settings().rate())
-                && !kind.settings().awaitStore()
-                && client.instances().allKnow(ProtocolFeature.PIPELINES);
+                && !kind.settings().awaitStore();
     }
 
     private Pipeline createPipeline(RosterLink link, long tokenOfExchange, List<Envelope> messages) {
@@ -565,8 +556,7 @@ public final class TurnLoop<S> {
                 messages.stream()
                         .map(each -> new Pipeline.Item(each, prefetchKey(each)))
                         .toList(),
-                // An older version may have joined meanwhile
-                () -> tokenOfExchange > link.pipelinesEndedUpTo && usesPipelines());
+                () -> tokenOfExchange > link.pipelinesEndedUpTo);
     }
 
     // Changes of the cluster

@@ -52,7 +52,6 @@ class MailboxTests {
     private UUID process = UUID.randomUUID();
     private long now = 1_000;
     private long nextToken = 1;
-    private boolean hasOlderMember;
 
     private void useStore() {
         roster = WorkerRoster.stored(Mark.NONE, 7);
@@ -88,11 +87,7 @@ class MailboxTests {
     }
 
     private List<WorkerSnapshot> exchange(int limit, TurnResult... results) {
-        Exchange.Request request = Exchange.Request.of(Set.of(process), limit, option -> switch (option) {
-            case TAKES_SUSPECT, AWAITS_COMMANDS -> true;
-            case REWINDS_AFTER_MERGE -> !hasOlderMember;
-            default -> false;
-        });
+        Exchange.Request request = Exchange.Request.of(Set.of(process), limit, Exchange.Request.Option.TAKES_SUSPECT, Exchange.Request.Option.AWAITS_COMMANDS);
         Placement here = new Placement(process, "", Instant.ofEpochMilli(now));
         nextToken += 2;
         return roster.exchange(new Exchange(
@@ -467,16 +462,6 @@ class MailboxTests {
         assertThat(exchange(1)).isEmpty();
         now += 1;
         assertThat(exchange(1)).hasSize(1);
-    }
-
-    @Test
-    void mergedRetryKeepsItsTimeWhileAnOlderBackupWouldKeepIt() {
-        hasOlderMember = true;
-        mergeRetryOfSideThatIsAhead(HOURS);
-
-        exchange(0);
-
-        assertThat(roster.nextDueAt()).isEqualTo(now + HOURS + 60_000);
     }
 
     /** The clock of the side steps after the hold has begun. */

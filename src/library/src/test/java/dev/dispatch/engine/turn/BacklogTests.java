@@ -128,14 +128,6 @@ class BacklogTests {
         loop.roster.commands().control(UUID.randomUUID(), WorkerSelection.matching("Bob"), action, loop.now);
     }
 
-    @Test
-    void callsKeepTheirPlaceWhileAnOlderVersionIsInTheCluster() {
-        when(loop.client.instances().allKnow(any())).thenReturn(false);
-        loop.call("Bob", "a");
-
-        assertThat(run(5)).containsOnly(ELSEWHERE);
-    }
-
     @ParameterizedTest
     @CsvSource({"250, 10", "1000, 25", "4000, 40"})
     void floodOfCallsLeavesHalfOfTheTimeToTurns(int callMillis, int expected) {

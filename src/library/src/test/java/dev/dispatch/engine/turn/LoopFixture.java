@@ -146,7 +146,6 @@ final class LoopFixture {
         when(client.instances().self().id()).thenReturn(PROCESS);
         when(client.instances().host()).thenReturn("web-1");
         when(client.instances().processes()).thenReturn(Set.of(PROCESS));
-        when(client.instances().allKnow(any())).thenReturn(true);
         Map<Integer, WorkerRoster> rosters = new HashMap<>(others);
         rosters.put(ROSTER, roster);
         Map<Integer, SweepReport> reports = new HashMap<>();

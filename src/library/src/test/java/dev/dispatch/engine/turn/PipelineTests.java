@@ -11,7 +11,6 @@ import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.MessageRejectedException;
@@ -335,16 +334,6 @@ class PipelineTests {
         assertThat(drain()).isEqualTo("ab");
         assertThat(loop.state()).isEqualTo("ab");
         assertThat(started.haveTurnsEnded()).isTrue();
-    }
-
-    @Test
-    void olderVersionThatJoinsEndsThePipelinesThatWereHandedOut() {
-        send("abc");
-        loop.start();
-
-        when(loop.client.instances().allKnow(ProtocolFeature.PIPELINES)).thenReturn(false);
-
-        assertThat(drain()).isEqualTo("a b c");
     }
 
     @ParameterizedTest

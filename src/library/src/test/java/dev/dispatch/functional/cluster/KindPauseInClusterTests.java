@@ -51,7 +51,7 @@ class KindPauseInClusterTests {
         wallets(first).pause("Own");
 
         assertThat(post(second, "wallets/pause", "ada", "{}"))
-                .hasBodyTextEqualTo("{\"paused\":true,\"partial\":false}");
+                .hasBodyTextEqualTo("{\"paused\":true}");
         await().until(() -> pauseSeconds(first) > 0);
         assertThat(post(first, "wallets/pause", "ada", "")).hasStatusOk();
         NAMES.forEach(name -> wallets(first).send(name, new Deposit("sent", 1)));
@@ -108,7 +108,7 @@ class KindPauseInClusterTests {
     private static void assertPausedByAda(ConfigurableApplicationContext instance) {
         assertThat(api(instance).get().uri(API + "pauses").principal(() -> "eve"))
                 .bodyJson()
-                .isLenientlyEqualTo("[{\"kind\": \"wallets\", \"user\": \"ada\", \"partial\": false}]");
+                .isLenientlyEqualTo("[{\"kind\": \"wallets\", \"user\": \"ada\"}]");
         assertThatThrownBy(() -> wallets(instance).call(NAMES.get(0), new Deposit("called", 1)))
                 .isInstanceOf(WorkersUnavailableException.class)
                 .hasMessageContainingAll("The kind wallets has been paused", "not sent");

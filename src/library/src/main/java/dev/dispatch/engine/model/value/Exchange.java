@@ -93,8 +93,7 @@ public record Exchange(
             boolean awaitsCalls,
             boolean onlyCalled,
             boolean recordsAttempts,
-            boolean skipsBacklog,
-            boolean rewindsAfterMerge) {
+            boolean skipsBacklog) {
 
         /** What a request can say about the owner, and about the turns that the owner takes. */
         public enum Option {
@@ -115,14 +114,9 @@ public record Exchange(
             RECORDS_ATTEMPTS,
             /**
              * The owner takes only attempts of the workers for which a caller waits. Each such worker keeps its own
-             * order of turn and messages. Needs {@code ProtocolFeature.CALLS_SKIP_BACKLOG}.
+             * order of turn and messages.
              */
-            SKIPS_BACKLOG,
-            /**
-             * A merged roster moves its delays back to the clock of the owner. Needs
-             * {@code ProtocolFeature.REWIND_AFTER_MERGE}.
-             */
-            REWINDS_AFTER_MERGE
+            SKIPS_BACKLOG
         }
 
         public static Request of(Set<UUID> processes, int limit, Option... options) {
@@ -139,8 +133,7 @@ public record Exchange(
                     applies.test(Option.AWAITS_COMMANDS),
                     applies.test(Option.ONLY_CALLED),
                     applies.test(Option.RECORDS_ATTEMPTS),
-                    applies.test(Option.SKIPS_BACKLOG),
-                    applies.test(Option.REWINDS_AFTER_MERGE));
+                    applies.test(Option.SKIPS_BACKLOG));
         }
     }
 

@@ -113,7 +113,7 @@ public record TurnResult(
      * @param key the idempotency key of the handled message; null if there is none
      * @param successor if a receiver finishes, the new worker that gets its waiting messages; null to make them dead
      *     letters
-     * @param continues whether the attempt has gone on with the next message. Needs {@code ProtocolFeature.PIPELINES}
+     * @param continues whether the attempt has gone on with the next message
      */
     public record Effects(
             List<FollowUp> followUps,

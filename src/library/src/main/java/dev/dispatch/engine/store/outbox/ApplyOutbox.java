@@ -27,11 +27,9 @@ import org.jspecify.annotations.Nullable;
  * rows; see {@link OutboxHandler#apply}.
  *
  * @param limit of a mailbox
- * @param keepsDeadlineOrder whether messages can go before an {@linkplain OutboxHolds#goesBeforeOverdueTurn overdue
- *     turn}. Needs {@code ProtocolFeature.MESSAGES_BEFORE_DEADLINES}
  */
 public record ApplyOutbox(
-        Mark from, List<Change> changes, int limit, long now, long clusterTime, boolean keepsDeadlineOrder)
+        Mark from, List<Change> changes, int limit, long now, long clusterTime)
         implements WorkerCommand<long[]> {
 
     public enum Result {
@@ -151,7 +149,7 @@ public record ApplyOutbox(
 
     /** A message goes before a turn that is due at the same time. */
     private long dueAt(WorkerRoster roster, Message message) {
-        WorkerSnapshot worker = keepsDeadlineOrder ? roster.findAsStored(message.name()) : null;
+        WorkerSnapshot worker = roster.findAsStored(message.name());
         return worker != null && OutboxHolds.goesBeforeOverdueTurn(worker, message.sentAt(), now)
                 ? worker.nextTurnAt()
                 : now;

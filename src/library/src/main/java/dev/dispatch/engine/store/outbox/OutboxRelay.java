@@ -8,7 +8,6 @@ import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxPage.Rest;
-import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.RosterId;
@@ -76,8 +75,6 @@ public final class OutboxRelay {
         boolean isWritable();
 
         long clusterTime();
-
-        boolean allKnow(ProtocolFeature feature);
 
         /** The size of a mailbox. */
         int maxMessages();
@@ -301,8 +298,7 @@ public final class OutboxRelay {
                         some,
                         kind(id).maxMessages(),
                         now,
-                        kind(id).clusterTime(),
-                        kind(id).allKnow(ProtocolFeature.MESSAGES_BEFORE_DEADLINES))));
+                        kind(id).clusterTime())));
         send(commands, workers, requests);
     }
 

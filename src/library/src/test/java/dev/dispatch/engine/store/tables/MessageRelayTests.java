@@ -118,11 +118,9 @@ class MessageRelayTests {
         assertThat(output.getAll()).containsOnlyOnce("Messages for Ada (sites) have waited in the outbox");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void messageThatWasSentInTimeGoesBeforeAMissedDeadline(boolean hasOlderMember) {
+    @Test
+    void messageThatWasSentInTimeGoesBeforeAMissedDeadline() {
         RelayedRoster site = withDeadlines();
-        site.hasOlderMember = hasOlderMember;
 
         site.step();
 
@@ -136,7 +134,7 @@ class MessageRelayTests {
                                 .dueAt()
                         < 10_000)
                 .map(WorkerSnapshot::name)
-                .containsExactlyInAnyOrderElementsOf(hasOlderMember ? List.of() : List.of("in time", "just in time"));
+                .containsExactlyInAnyOrder("in time", "just in time");
     }
 
     @Test

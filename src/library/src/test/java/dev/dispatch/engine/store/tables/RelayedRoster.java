@@ -22,7 +22,6 @@ import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.table.DeadRowScanner;
 import dev.dispatch.engine.store.outbox.table.OutboxReader;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
-import dev.dispatch.grid.member.ProtocolFeature;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.Database;
@@ -56,7 +55,6 @@ final class RelayedRoster implements OutboxRelay.Kind {
     long readMillis;
 
     boolean isHeapFull;
-    boolean hasOlderMember;
 
     private final WorkerTable table;
     private final int maxMessages;
@@ -162,11 +160,6 @@ final class RelayedRoster implements OutboxRelay.Kind {
     @Override
     public long clusterTime() {
         return now;
-    }
-
-    @Override
-    public boolean allKnow(ProtocolFeature feature) {
-        return !hasOlderMember;
     }
 
     @Override
