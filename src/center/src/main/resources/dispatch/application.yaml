@@ -1,8 +1,8 @@
 # Fixed settings. DispatchProperties and CenterProperties have the settings for users.
 dispatch:
-  city: ${CITY_NAME:}
+  instance-name: ${dispatch.city:${CITY_NAME:}}
   port: ${PORT:}
-  # As released: a center with TLS cannot join centers without it
+  cluster.minimum-instances: ${dispatch.cluster.minimum-centers:}
   cluster.tls: false
   store:
     type: ${dispatch.store:}
@@ -98,8 +98,6 @@ management:
           status:
             order: alone, up
             http-mapping.alone: 503
-  # Released versions have these metrics of requests in progress
-  metrics.observations.include-active-long-task-timer: true
   # Only the health of the center itself
   health.defaults.enabled: false
 

@@ -14,7 +14,7 @@ import java.util.Set;
 
 /** The order of the packages, and which libraries each may use. */
 @AnalyzeClasses(
-        packages = {"dev.dispatch.center", "dev.dispatch.registry.protocol"},
+        packages = "dev.dispatch.center",
         importOptions = {DoNotIncludeTests.class, ArchitectureRules.Written.class})
 class ArchitectureTest {
 

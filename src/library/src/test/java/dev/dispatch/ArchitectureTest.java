@@ -44,7 +44,6 @@ class ArchitectureTest {
             "engine.model.storeless",
             "engine.model",
             "engine.model.schedule",
-            "registry",
             "worker",
             "grid.time",
             "grid.settings",

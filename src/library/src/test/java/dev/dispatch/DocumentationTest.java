@@ -49,10 +49,7 @@ class DocumentationTest {
     private static final Pattern FOREIGN_WORD =
             Pattern.compile("(?i)\\b(centers?|(super)?hero(es)?|city|cities|beats?|patrols?|rosters?)\\b");
     private static final Pattern COMMIT = Pattern.compile("\\b(?=\\d*[a-f])(?=[a-f]*\\d)[\\da-f]{7,40}\\b");
-    private static final Pattern FORMER_ARTIFACT_OR_TYPE =
-            Pattern.compile("dev\\.dispatch:dispatch(?!-)|RegistryUnavailableException");
-    /** Centers still use these names. */
-    private static final Pattern FORMER_NAME_IN_LIBRARY = Pattern.compile("`[^`\n]*\\b(city|centers?)\\b[^`\n]*`");
+    private static final Pattern NAME_OF_CENTERS = Pattern.compile("`[^`\n]*\\b(city|centers?)\\b[^`\n]*`");
 
     record Page(Path path, String text) {
 
@@ -160,15 +157,18 @@ class DocumentationTest {
     }
 
     @Test
-    void onlyThePageOfPreviewsMentionsCommitsAndFormerNames() {
-        Stream<Found> anywhere = documents()
-                .filter(page -> !page.path().equals(DOCS.resolve("previews.md")))
-                .flatMap(page -> Stream.concat(page.find(COMMIT), page.find(FORMER_ARTIFACT_OR_TYPE)));
-        Stream<Found> inLibrary = pages().filter(
-                        page -> LIBRARY.equals(page.path().getParent()))
-                .flatMap(page -> page.find(FORMER_NAME_IN_LIBRARY));
+    void onlyTheChangelogMentionsCommits() {
+        assertThat(documents()
+                        .filter(page -> !page.path().endsWith("CHANGELOG.md"))
+                        .flatMap(page -> page.find(COMMIT)))
+                .isEmpty();
+    }
 
-        assertThat(Stream.concat(anywhere, inLibrary)).isEmpty();
+    @Test
+    void guidesOfTheLibraryQuoteNoNamesOfCenters() {
+        assertThat(pages().filter(page -> LIBRARY.equals(page.path().getParent()))
+                        .flatMap(page -> page.find(NAME_OF_CENTERS)))
+                .isEmpty();
     }
 
     /** Code is left out, because it may quote the log. */
@@ -189,9 +189,6 @@ class DocumentationTest {
                 each -> settings.put(each.name(), each.byDefault().toString()));
         // The default depends on the application
         settings.put("dispatch.cluster.name", "");
-        // The former names have a table of their own
-        settings.put("dispatch.instance-name", settings.remove("dispatch.city"));
-        settings.put("dispatch.cluster.minimum-instances", settings.remove("dispatch.cluster.minimum-centers"));
 
         assertThat(documentedSettings("library/reference.md")).containsExactlyInAnyOrderEntriesOf(settings);
     }

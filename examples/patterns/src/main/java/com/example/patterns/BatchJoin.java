@@ -42,8 +42,7 @@ class BatchJoin implements Receiver<BatchJoin.Batch, BatchJoin.Result> {
         }
     }
 
-    /** {@code standIn} is true only in states of an earlier version. Such a mail is not sent. */
-    record Mail(String batch, UUID batchId, int recipient, boolean standIn) {
+    record Mail(String batch, UUID batchId, int recipient) {
         String name() {
             return batchId + " " + recipient;
         }
@@ -75,7 +74,7 @@ class BatchJoin implements Receiver<BatchJoin.Batch, BatchJoin.Result> {
     @Override
     public Batch turn(Batch batch, Turn turn) throws Exception {
         if (batch.ended() < batch.size()) {
-            batch.open().forEach(recipient -> check(new Mail(turn.name(), batch.id(), recipient, false), turn));
+            batch.open().forEach(recipient -> check(new Mail(turn.name(), batch.id(), recipient), turn));
             return fanOut(batch, turn);
         }
         if (!batch.reported()) {
@@ -93,7 +92,7 @@ class BatchJoin implements Receiver<BatchJoin.Batch, BatchJoin.Result> {
     private Batch fanOut(Batch batch, Turn turn) {
         List<Integer> open = new ArrayList<>(batch.open());
         for (int next = batch.ended() + open.size(); next < batch.size() && open.size() < WINDOW; next++) {
-            Mail mail = new Mail(turn.name(), batch.id(), next, false);
+            Mail mail = new Mail(turn.name(), batch.id(), next);
             mails.afterTurn(turn).enlist(mail.name(), mail);
             open.add(next);
         }
@@ -122,9 +121,6 @@ class BatchJoin implements Receiver<BatchJoin.Batch, BatchJoin.Result> {
 
         @Override
         public Mail turn(Mail mail, Turn turn) throws Exception {
-            if (mail.standIn()) {
-                return finish(mail, true, turn);
-            }
             mailer.mail(mail.batch(), mail.recipient(), turn.name());
             return finish(mail, false, turn);
         }

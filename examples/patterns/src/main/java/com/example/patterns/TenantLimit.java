@@ -63,9 +63,7 @@ class TenantLimit implements Receiver<TenantLimit.Tenant, TenantLimit.Message> {
         WAITING,
         ADMITTED,
         DONE,
-        FAILED,
-        /** Occurs only in states of an earlier version. Such an export does not run. */
-        ABSENT
+        FAILED
     }
 
     record Export(String tenant, String report, Phase phase) {
@@ -194,9 +192,6 @@ class TenantLimit implements Receiver<TenantLimit.Tenant, TenantLimit.Message> {
 
         @Override
         public Export receive(Export export, Admit admit, Turn turn) {
-            if (export.phase() == Phase.ABSENT) {
-                turn.finish();
-            }
             return export.phase() == Phase.WAITING ? export.with(Phase.ADMITTED) : export;
         }
 
@@ -224,11 +219,7 @@ class TenantLimit implements Receiver<TenantLimit.Tenant, TenantLimit.Message> {
 
         @Override
         public Schedule schedule(Export export) {
-            return switch (export.phase()) {
-                case ADMITTED -> Schedule.once();
-                case DONE -> CHECKS; // in case an earlier version has taken the turn that should finish it
-                default -> Schedule.never();
-            };
+            return export.phase() == Phase.ADMITTED ? Schedule.once() : Schedule.never();
         }
     }
 

@@ -42,13 +42,6 @@ class TripSaga implements Worker<TripSaga.Trip> {
 
     /** A trip keeps the steps with which it has begun, so a deploy can change {@link #STEPS}. */
     record Trip(UUID id, String destination, Phase phase, int step, List<String> steps) {
-        Trip {
-            if (steps == null || steps.isEmpty()) {
-                steps = List.of(
-                        "flight", "hotel", "car"); // an earlier version has stored this trip; never change these
-            }
-        }
-
         static Trip to(String destination) {
             Assert.isTrue(
                     StringUtils.hasText(destination) && destination.length() <= 200,

@@ -84,16 +84,6 @@ class BatchJoinTests {
     }
 
     @Test
-    void storedStandInIsNotMailed() throws Exception {
-        start(2, 1);
-        Mail standIn = new Mail("news", news().id(), 0, true);
-        mails.enlist(standIn.name(), standIn);
-
-        assertReportsOnce(1);
-        verify(mailer).mail(any(), eq(0), any());
-    }
-
-    @Test
     void batchIgnoresTheMailsOfATerminatedOneWithItsName() throws Exception {
         start(1, 0);
         batches.pass(Duration.ofSeconds(1));

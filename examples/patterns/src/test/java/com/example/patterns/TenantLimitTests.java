@@ -127,18 +127,6 @@ class TenantLimitTests {
     }
 
     @Test
-    void storedStandInFreesItsPlaceAndExportsNothing() {
-        tenants.enlist("Acme", new Tenant("Acme ", 1, 1, List.of("Acme 0")));
-        exports.enlist("Acme 0", new Export("", "", Phase.ABSENT));
-        exports.send("Acme 0", new TenantLimit.Admit("Acme"));
-
-        tenants.pass(Duration.ofSeconds(10));
-
-        assertThat(acme().holders()).isEmpty();
-        assertThat(exported).isEmpty();
-    }
-
-    @Test
     void exportThatIsTerminatedWhileItWaitsIsSkipped() {
         request("Acme", "broken", "broken", "broken", "unwanted", "orders");
         exports.terminate(acme().prefix() + 3);

@@ -1,6 +1,5 @@
 package dev.dispatch.worker;
 
-import dev.dispatch.registry.RegistryUnavailableException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The cluster or its store cannot confirm a call now. The message says why, and whether the change may have been made.
  */
 @NullMarked
-public class WorkersUnavailableException extends RegistryUnavailableException {
+public class WorkersUnavailableException extends RuntimeException {
     public WorkersUnavailableException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -151,8 +151,7 @@ public final class ArchitectureRules {
             JavaClasses classes, List<String> bottomUp, Map<String, Set<String>> hidden, Class<?>... exempt) {
         LayeredArchitecture packages = layeredArchitecture()
                 .consideringOnlyDependenciesInLayers()
-                .ensureAllClassesAreContainedInArchitectureIgnoring(
-                        "dev.dispatch.center", "dev.dispatch.registry.protocol");
+                .ensureAllClassesAreContainedInArchitectureIgnoring("dev.dispatch.center");
         for (Class<?> type : exempt) {
             packages = packages.ignoreDependency(equivalentTo(type), alwaysTrue());
         }

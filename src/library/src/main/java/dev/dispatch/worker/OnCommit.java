@@ -68,7 +68,5 @@ public interface OnCommit<S> {
      *
      * <p>A mailbox can also exceed that limit for a while after a failover or a network split.
      */
-    default void send(String name, WorkerMessage<S> message) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement send(); TestWorkers does");
-    }
+    void send(String name, WorkerMessage<S> message);
 }

@@ -8,25 +8,18 @@ import org.jspecify.annotations.Nullable;
  * A snapshot of a worker. Its state includes a message only after that message is handled. {@code nextTurn} and
  * {@code lastFailure} describe the scheduled turn, and ignore messages.
  *
- * @param center an alias of {@link #instance}. The JSON of this record has only this name
+ * @param instance the name of the instance that owns the worker: {@code dispatch.instance-name}, or else its host and
+ *     port, such as {@code shop-7d9f:5701}
  * @param nextTurn null if none is due before somebody updates or runs the worker
  * @param lastFailure why the last attempt of the present turn failed; null if none has
  */
 public record Status<S>(
         String name,
         S state,
-        String center,
+        String instance,
         @Nullable Instant nextTurn,
         boolean paused,
         @Nullable String lastFailure) {
-
-    /**
-     * The name of the instance that owns the worker: {@code dispatch.instance-name}, or else its host and port, such as
-     * {@code shop-7d9f:5701}.
-     */
-    public String instance() {
-        return center;
-    }
 
     /**
      * Whether Dispatch itself has paused the worker, because its turn has failed {@code max-attempts} times, or has

@@ -46,9 +46,7 @@ public interface Turn {
     void finish();
 
     /** The number of this attempt: 1 at first, and one more after each failure. */
-    default int attempt() {
-        return 1;
-    }
+    int attempt();
 
     /**
      * Sets the delay of the retry if this attempt fails, instead of the backoff. The delay may pass the next scheduled
@@ -56,5 +54,5 @@ public interface Turn {
      *
      * <p>Such a failure counts even while the instance stops.
      */
-    default void retryAfter(Duration delay) {}
+    void retryAfter(Duration delay);
 }

@@ -47,11 +47,7 @@ public interface Workers<S> {
      * cannot be read, and drops fields that only another version knows. Waits for a running turn, as {@link #update}
      * does.
      */
-    default void put(String name, S state) {
-        if (!enlist(name, state)) {
-            update(name, before -> state);
-        }
-    }
+    void put(String name, S state);
 
     /**
      * Puts a message into the mailbox of a worker, and returns without waiting for {@link Receiver#receive}. The
@@ -71,9 +67,7 @@ public interface Workers<S> {
      * @throws IllegalArgumentException if the kind does not receive this message, or if the message or its key is
      *     invalid
      */
-    default void send(String name, WorkerMessage<S> message) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement send(); TestWorkers does");
-    }
+    void send(String name, WorkerMessage<S> message);
 
     /**
      * Sends a message, waits until it is handled, and returns the state after it. The message gets one attempt. If its
@@ -109,9 +103,7 @@ public interface Workers<S> {
      *     fit the type
      * @throws IllegalStateException if called from a turn or a writing transaction, where it could deadlock
      */
-    default S call(String name, WorkerMessage<S> message) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement call(); TestWorkers does");
-    }
+    S call(String name, WorkerMessage<S> message);
 
     /**
      * Changes of these workers that take effect if and only if the attempt of a turn or message commits. That turn may
@@ -133,19 +125,13 @@ public interface Workers<S> {
      *
      * @param turn as Dispatch has passed it to the running method
      */
-    default OnCommit<S> afterTurn(Turn turn) {
-        throw new UnsupportedOperationException(
-                getClass().getName() + " does not implement afterTurn(); TestWorkers does");
-    }
+    OnCommit<S> afterTurn(Turn turn);
 
     /**
      * Changes that follow the present transaction of Spring. All other methods take effect at once, also if it rolls
      * back.
      */
-    default OnCommit<S> onCommit() {
-        throw new UnsupportedOperationException(
-                getClass().getName() + " does not implement onCommit(); TestWorkers does");
-    }
+    OnCommit<S> onCommit();
 
     /**
      * Returns a worker; empty if there is none of this name.
@@ -178,9 +164,7 @@ public interface Workers<S> {
      * by JDBC or Spring Data, or is in a transaction. So write to a viewer outside of transactions. Listeners that take
      * over a second look stalled too, until 16 of them have returned.
      */
-    default WorkerWatch watch(String name, Consumer<? super Optional<Status<S>>> listener) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement watch(); TestWorkers does");
-    }
+    WorkerWatch watch(String name, Consumer<? super Optional<Status<S>>> listener);
 
     /**
      * Returns how the latest worker of a name has ended. It is empty while that worker lives, so call {@link #find}
@@ -206,10 +190,7 @@ public interface Workers<S> {
      * @throws WorkersUnavailableException if only the store could tell, and fails or does not answer within 10 s
      * @throws UnreadableStateException if the last state does not fit the type
      */
-    default Optional<Ended<S>> findEnded(String name) {
-        throw new UnsupportedOperationException(
-                getClass().getName() + " does not implement findEnded(); TestWorkers does");
-    }
+    Optional<Ended<S>> findEnded(String name);
 
     /**
      * All workers, in no order. Workers that change meanwhile are returned in an earlier or in their later state. Skips

@@ -3,7 +3,6 @@ package dev.dispatch.compatibility;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.registry.RegistryUnavailableException;
 import dev.dispatch.worker.AutoConfigureTestWorkers;
 import dev.dispatch.worker.DeadLetterEvent;
 import dev.dispatch.worker.Ended;
@@ -63,7 +62,6 @@ class ReleasedTypesTests {
             Pipelined.class,
             Receiver.class,
             Recurring.class,
-            RegistryUnavailableException.class,
             Schedule.class,
             Status.class,
             TestWorkers.class,

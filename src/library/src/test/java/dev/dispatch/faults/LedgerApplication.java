@@ -143,10 +143,7 @@ class LedgerApplication {
                 ledgers.enlist(LEDGERS.stream().collect(Collectors.toMap(name -> name, name -> Ledger.empty(false)))));
     }
 
-    /**
-     * For the calls that are not under test, which can time out on a busy machine. This class also runs on a released
-     * library, so it must not use an internal class of Dispatch for that.
-     */
+    /** For the calls that are not under test, which can time out on a busy machine. */
     private static <T> T retried(Supplier<T> call) {
         long start = System.nanoTime();
         while (true) {

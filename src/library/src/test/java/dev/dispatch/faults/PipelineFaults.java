@@ -3,7 +3,6 @@ package dev.dispatch.faults;
 import static java.lang.System.currentTimeMillis;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;

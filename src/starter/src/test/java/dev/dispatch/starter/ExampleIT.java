@@ -172,7 +172,7 @@ class ExampleIT {
                 .uri("http://localhost:%d/sites".formatted(instance))
                 .retrieve()
                 .requiredBody(String.class);
-        return JsonPath.read(sites, "$[?(@.state.answer == 'Status 404')].center");
+        return JsonPath.read(sites, "$[?(@.state.answer == 'Status 404')].instance");
     }
 
     /** The instances share one store. */

@@ -27,7 +27,6 @@ public record AuditEntry(
         String address,
         String center) {
     public AuditEntry {
-        wallTime = wallTime.equals(Instant.EPOCH) ? at : wallTime; // an older center sends none
         outcome = Objects.requireNonNullElse(outcome, Outcome.UNKNOWN); // a newer center may know more
     }
 

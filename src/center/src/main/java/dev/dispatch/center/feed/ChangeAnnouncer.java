@@ -24,7 +24,7 @@ import org.springframework.util.ErrorHandler;
 @Component
 public class ChangeAnnouncer {
 
-    /** The application event. Older centers can read its type, and ignore it. It is not added to the feed. */
+    /** The application event. It is not added to the feed. */
     public static final FeedEvent CHANGED =
             new FeedEvent(Instant.EPOCH, Instant.EPOCH, FeedEvent.Type.OTHER, "changed", null, null);
 

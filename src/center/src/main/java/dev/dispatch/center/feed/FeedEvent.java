@@ -20,10 +20,6 @@ public record FeedEvent(
         String text,
         @Nullable String hero,
         @Nullable String center) {
-    public FeedEvent {
-        wallTime = wallTime.equals(Instant.EPOCH) ? at : wallTime; // an older center sends none
-    }
-
     public enum Type {
         CENTER_JOINED("Joined"),
         CENTER_LEFT("Left"),

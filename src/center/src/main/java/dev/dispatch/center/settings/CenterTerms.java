@@ -2,7 +2,6 @@ package dev.dispatch.center.settings;
 
 import dev.dispatch.grid.settings.Terms;
 import java.util.Locale;
-import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
@@ -12,17 +11,10 @@ import java.util.regex.Pattern;
 public final class CenterTerms extends Terms {
     private static final Pattern SETTING = Pattern.compile("\\bdispatch(\\.[a-z][a-z-]*)+");
 
-    /** The settings that users of a center know by their aliases. */
-    private static final Map<String, String> ALIASES = Map.of(
-            "dispatch.instance-name",
-            "dispatch.city",
-            "dispatch.cluster.minimum-instances",
-            "dispatch.cluster.minimum-centers");
-
     @Override
     protected String translate(String template) {
         return SETTING.matcher(template)
-                .replaceAll(setting -> variable(ALIASES.getOrDefault(setting.group(), setting.group())))
+                .replaceAll(setting -> variable(setting.group()))
                 .replaceAll("\\b([Aa])n instance", "$1 center")
                 .replace("instance", "center");
     }
@@ -30,7 +22,8 @@ public final class CenterTerms extends Terms {
     /** The environment variable of a property. */
     public static String variable(String setting) {
         return switch (setting) {
-            case "dispatch.city" -> "CITY_NAME";
+            case "dispatch.instance-name" -> "CITY_NAME";
+            case "dispatch.cluster.minimum-instances" -> "DISPATCH_CLUSTER_MINIMUM_CENTERS";
             case "dispatch.port" -> "PORT";
             case "dispatch.store.type" -> "DISPATCH_STORE";
             default -> setting.replaceAll("\\[.*", "").replaceAll("[.-]", "_").toUpperCase(Locale.ROOT);

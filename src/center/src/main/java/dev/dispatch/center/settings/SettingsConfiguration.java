@@ -31,7 +31,8 @@ class SettingsConfiguration {
     @Bean
     static BeanFactoryPostProcessor unknownSettingsCheck() {
         List<String> own = new ArrayList<>(SettingNames.of(CenterProperties.class));
-        own.add("store"); // short for store.type
+        // application.yaml maps these to store.type, instance-name and cluster.minimum-instances
+        own.addAll(List.of("store", "city", "cluster.minimum-centers"));
         return beans -> UnknownSettings.warnInProgram(beans.getBean(Environment.class), own);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.testing.Manifest;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,15 +22,15 @@ class ComposeTests {
 
         // the image sets port and address, each center needs a city of its own, and the store is PostgreSQL
         settings.removeAll(List.of(
-                "DISPATCH_CITY",
+                "DISPATCH_INSTANCE_NAME",
                 "DISPATCH_PORT",
                 "DISPATCH_BIND_ADDRESS",
                 "DISPATCH_STORE_TYPE",
                 "DISPATCH_STORE_FILE"));
         // needs files in the container
         settings.remove("DISPATCH_CLUSTER_SSL_BUNDLE");
-        // centers use the aliases of these
-        settings.removeAll(List.of("DISPATCH_INSTANCE_NAME", "DISPATCH_CLUSTER_MINIMUM_INSTANCES"));
+        // centers have their own name for it
+        Collections.replaceAll(settings, "DISPATCH_CLUSTER_MINIMUM_INSTANCES", "DISPATCH_CLUSTER_MINIMUM_CENTERS");
         // only for applications
         settings.removeAll(List.of("DISPATCH_STORE_DATA_SOURCE", "DISPATCH_STORE_INITIALIZE_SCHEMA"));
 

@@ -30,8 +30,9 @@ class StartFailureReporterTests {
     @ComponentScan(basePackageClasses = CenterProperties.class)
     static class Settings {}
 
-    private final ApplicationContextRunner center =
-            new ApplicationContextRunner().withUserConfiguration(Settings.class);
+    private final ApplicationContextRunner center = new ApplicationContextRunner()
+            .withInitializer(new ConfigDataApplicationContextInitializer())
+            .withUserConfiguration(Settings.class);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -68,6 +69,8 @@ class StartFailureReporterTests {
                     dispatch.cluster.backups=-1              | DISPATCH_CLUSTER_BACKUPS=-1: must be greater than or equal to 0
                     dispatch.store.acknowledge=prefer-stored | DISPATCH_STORE_ACKNOWLEDGE=prefer-stored: must be one of memory, stored
                     dispatch.cluster.backups=7               | DISPATCH_CLUSTER_BACKUPS=7: must be less than or equal to 6
+                    PORT=http                                | PORT=http: must be a whole number
+                    dispatch.cluster.minimum-centers=two     | DISPATCH_CLUSTER_MINIMUM_CENTERS=two: must be a whole number
                     dispatch.cluster.minimum-centers=0       | DISPATCH_CLUSTER_MINIMUM_CENTERS=0: must be greater than or equal to 1
                     dispatch.cluster.minimum-centers=1001    | DISPATCH_CLUSTER_MINIMUM_CENTERS=1001: must be less than or equal to 1000
                     dispatch.patrol.beat=9ms                 | DISPATCH_PATROL_BEAT=PT0.009S: must be longer than or equal to 10 millis
@@ -135,8 +138,8 @@ class StartFailureReporterTests {
 
     @Test
     void emptyValuesCountAsUnset() {
-        assertThat(TestSettings.of("dispatch.city=", "dispatch.password="))
-                .extracting("city", "password")
+        assertThat(TestSettings.of("dispatch.instance-name=", "dispatch.password="))
+                .extracting("instanceName", "password")
                 .containsOnlyNulls();
         assertThat(TestSettings.of(CenterProperties.class, "dispatch.port=", "dispatch.published-ports="))
                 .extracting("port", "publishedPorts")
@@ -176,8 +179,7 @@ class StartFailureReporterTests {
                     """)
     void storeIsSetByItsOwnVariablesOrThoseOfSpring(
             String name, String value, @Nullable StoreType type, @Nullable String url) {
-        center.withInitializer(new ConfigDataApplicationContextInitializer())
-                .withInitializer(context -> context.getEnvironment()
+        center.withInitializer(context -> context.getEnvironment()
                         .getPropertySources()
                         .addFirst(new SystemEnvironmentPropertySource("test-systemEnvironment", Map.of(name, value))))
                 .run(context -> {
@@ -185,6 +187,28 @@ class StartFailureReporterTests {
                             context.getBean(DispatchProperties.class).store();
                     assertThat(store.type()).isEqualTo(type);
                     assertThat(store.url()).isEqualTo(url);
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource(nullValues = "-", textBlock = """
+                    CITY_NAME,                          Gotham, Gotham, 1
+                    CITY_NAME,                          '',     -,      1
+                    DISPATCH_CITY,                      Gotham, Gotham, 1
+                    dispatch.city,                      Gotham, Gotham, 1
+                    DISPATCH_CLUSTER_MINIMUM_CENTERS,   2,      -,      2
+                    DISPATCH_CLUSTER_MINIMUMCENTERS,    2,      -,      2
+                    DISPATCH_CLUSTER_MINIMUM_CENTERS,   '',     -,      1
+                    dispatch.cluster.minimum-centers,   2,      -,      2
+                    """)
+    void cityAndQuorumAreSetByTheNamesOfCenters(String name, String value, @Nullable String city, int minimum) {
+        center.withInitializer(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .addFirst(new SystemEnvironmentPropertySource("test-systemEnvironment", Map.of(name, value))))
+                .run(context -> {
+                    DispatchProperties settings = context.getBean(DispatchProperties.class);
+                    assertThat(settings.instanceName()).isEqualTo(city);
+                    assertThat(settings.cluster().minimumInstances()).isEqualTo(minimum);
                 });
     }
 

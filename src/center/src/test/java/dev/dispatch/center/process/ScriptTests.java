@@ -75,11 +75,7 @@ class ScriptTests {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "bin/cluster, docs/center/operations.md",
-        "bin/compose-restart, docs/center/operations.md",
-        "bin/example, docs/library/deploys.md"
-    })
+    @CsvSource({"bin/cluster, docs/center/operations.md", "bin/example, docs/library/deploys.md"})
     void scriptAllowsTheGracePeriodOfTheManual(Path script, Path manual) throws IOException {
         Matcher seconds = Pattern.compile("Allow (\\d+) s [^.]*a kill").matcher(Files.readString(manual));
 

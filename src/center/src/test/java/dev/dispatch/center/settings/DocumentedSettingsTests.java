@@ -18,9 +18,10 @@ class DocumentedSettingsTests {
         Map<String, String> settings = new HashMap<>(settings("dispatch", DispatchProperties.class));
         settings.putAll(settings("dispatch", CenterProperties.class));
         settings.keySet().removeAll(List.of("dispatch.store.data-source", "dispatch.store.initialize-schema"));
-        // Centers use the names with city and centers
-        settings.keySet().removeAll(List.of("dispatch.instance-name", "dispatch.cluster.minimum-instances"));
-        settings.put("dispatch.store.acknowledge", "memory"); // from its application.yaml
+        // From its application.yaml
+        settings.put("dispatch.city", settings.remove("dispatch.instance-name"));
+        settings.put("dispatch.cluster.minimum-centers", settings.remove("dispatch.cluster.minimum-instances"));
+        settings.put("dispatch.store.acknowledge", "memory");
 
         assertThat(documentedSettings("center/configuration.md")).containsExactlyInAnyOrderEntriesOf(settings);
     }

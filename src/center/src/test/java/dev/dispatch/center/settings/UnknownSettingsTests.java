@@ -22,7 +22,12 @@ class UnknownSettingsTests {
         new ApplicationContextRunner()
                 .withInitializer(new ConfigDataApplicationContextInitializer())
                 .withUserConfiguration(SettingsConfiguration.class)
-                .withPropertyValues("dispatch.store=none", "dispatch.store.fiel=heroes.db", "dispatch.hero.maxWound=0")
+                .withPropertyValues(
+                        "dispatch.store=none",
+                        "dispatch.store.fiel=heroes.db",
+                        "dispatch.hero.maxWound=0",
+                        "dispatch.city=Gotham",
+                        "dispatch.cluster.minimum-centers=2")
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(output.getAll().lines().filter(line -> line.contains(" has no effect ")))

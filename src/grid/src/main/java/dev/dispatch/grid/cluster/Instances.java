@@ -41,8 +41,7 @@ public class Instances {
     final Map<UUID, Instance> statuses = new ConcurrentHashMap<>();
 
     /** A cache of what each call and each exchange needs to know about the members. */
-    private record View(
-            Set<Member> members, Set<UUID> ids, Set<UUID> processes, long dataMembers) {}
+    private record View(Set<Member> members, Set<UUID> ids, Set<UUID> processes, long dataMembers) {}
 
     private volatile View view = new View(Set.of(), Set.of(), Set.of(), 0);
 

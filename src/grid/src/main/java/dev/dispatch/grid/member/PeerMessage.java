@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * instance that is still starting drops the object.
  */
 public final class PeerMessage implements Runnable, HazelcastInstanceAware {
-    /** Released centers know the type and its field by these names. */
     public static final CompactType<PeerMessage> TYPE = new CompactType<>(
             "dispatch.announcement",
             new PeerMessage(null),

@@ -43,18 +43,14 @@ public record PageRequest(String search, WorkerOrder order, boolean descending, 
                 sort.matches("[^,]*(,(asc|desc))?"),
                 "sort must be a field, optionally with asc or desc, such as name,asc");
         String field = sort.split(",", -1)[0];
-        // Rosters know this field by its released name, which stays an alias
-        String released = WorkerOrder.CENTER.field();
         String instance = Terms.of("instance");
         List<String> fields = WorkerOrder.fields(keys).stream()
-                .map(each -> each.equals(released) ? instance : each)
+                .map(each -> each.equals(WorkerOrder.CENTER.field()) ? instance : each)
                 .toList();
-        Assert.isTrue(
-                fields.contains(field) || field.equals(released),
-                workers + " are sorted by one of " + fields + ", not by '" + field + "'");
+        Assert.isTrue(fields.contains(field), workers + " are sorted by one of " + fields + ", not by '" + field + "'");
         return new PageRequest(
                 parameters.getOrDefault("search", ""),
-                new WorkerOrder(field.equals(instance) ? released : field),
+                field.equals(instance) ? WorkerOrder.CENTER : new WorkerOrder(field),
                 sort.endsWith(",desc"),
                 number(parameters, "page", DEFAULT.page),
                 number(parameters, "size", DEFAULT.size));

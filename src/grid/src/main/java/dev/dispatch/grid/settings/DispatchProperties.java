@@ -15,7 +15,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * the other instances need IPv6 addresses too.
  *
  * @param instanceName the name of this instance; by default its host and port, such as shop-7d9f:5701
- * @param city an alias of instance-name; ignored if that is set
  * @param bindAddress the address on which this instance listens; with the discovery database, by default the one that
  *     leads to the database
  * @param password must be the same for all instances of a cluster; empty is unset
@@ -23,7 +22,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 @ConfigurationProperties("dispatch")
 public record DispatchProperties(
         @Nullable String instanceName,
-        @Nullable String city,
         String bindAddress,
         @Nullable String password,
         @DefaultValue Cluster cluster,
@@ -35,14 +33,7 @@ public record DispatchProperties(
      * @throws InvalidSettingsException if a setting is beyond its limits
      */
     public DispatchProperties {
-        city = stripped(city);
         instanceName = stripped(instanceName);
-        // An error message names the setting that the user has written
-        String nameSetting = instanceName == null ? "city" : "instance-name";
-        String minimumSetting = cluster.minimumInstances() == cluster.minimumCenters()
-                ? "cluster.minimum-centers"
-                : "cluster.minimum-instances";
-        instanceName = instanceName == null ? city : instanceName;
         boolean choosesAddress = cluster.discovery() == Discovery.DATABASE && store.type() != StoreType.SQLITE;
         bindAddress = Objects.requireNonNullElse(bindAddress, choosesAddress ? "0.0.0.0" : "127.0.0.1");
         bindAddress = bindAddress.equals("localhost") ? "127.0.0.1" : bindAddress;
@@ -50,10 +41,10 @@ public record DispatchProperties(
         SettingsValidator limits = new SettingsValidator();
         limits.require(
                 instanceName == null || instanceName.length() <= 64,
-                nameSetting,
+                "instance-name",
                 instanceName,
                 "size must be between 1 and 64");
-        limits.readable(nameSetting, instanceName);
+        limits.readable("instance-name", instanceName);
         limits.notBlank("bind-address", bindAddress);
         limits.matches(
                 "password", password, "\\P{Cc}{12,128}", "must have 12 to 128 characters, and no control characters");
@@ -64,7 +55,7 @@ public record DispatchProperties(
         cluster.members().forEach(member -> limits.notBlank("cluster.members", member));
         limits.range("cluster.port", cluster.port(), 1, SettingsValidator.MAX_PORT);
         limits.range("cluster.backups", cluster.backups(), 0, 6);
-        limits.range(minimumSetting, cluster.minimumInstances(), 1, 1_000);
+        limits.range("cluster.minimum-instances", cluster.minimumInstances(), 1, 1_000);
         limits.range(
                 "cluster.failure-detection", cluster.failureDetection(), 3, ChronoUnit.SECONDS, 60, ChronoUnit.SECONDS);
         limits.matches(
@@ -114,7 +105,6 @@ public record DispatchProperties(
      * @param port the first port to try for traffic between instances
      * @param backups how many backups each worker has, which is how many instances can be lost at once
      * @param minimumInstances with fewer instances, no turns are taken and changes are refused
-     * @param minimumCenters an alias of minimum-instances; ignored if that is set
      * @param failureDetection how long an instance may be silent until the others take over its workers, in whole
      *     seconds
      * @param tls whether instances encrypt their traffic and authenticate each other; by default beyond loopback, or
@@ -128,8 +118,7 @@ public record DispatchProperties(
             @DefaultValue({"127.0.0.1"}) List<String> members,
             @DefaultValue("" + Cluster.DEFAULT_PORT) int port,
             @DefaultValue("1") int backups,
-            Integer minimumInstances,
-            @DefaultValue("1") int minimumCenters,
+            @DefaultValue("1") Integer minimumInstances,
             @DefaultValue("5s") Duration failureDetection,
             @Nullable Boolean tls,
             @Nullable String sslBundle) {
@@ -137,7 +126,6 @@ public record DispatchProperties(
         public static final int DEFAULT_PORT = 5701;
 
         public Cluster {
-            minimumInstances = Objects.requireNonNullElse(minimumInstances, minimumCenters);
             // Hazelcast counts in seconds
             failureDetection = failureDetection.truncatedTo(ChronoUnit.SECONDS);
             sslBundle = unlessEmpty(sslBundle);

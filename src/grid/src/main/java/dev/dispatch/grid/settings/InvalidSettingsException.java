@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.convert.ConversionFailedException;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -61,13 +62,20 @@ public final class InvalidSettingsException extends StartRefusedException {
         if (NestedExceptionUtils.getRootCause(failure) instanceof InvalidSettingsException invalid) {
             return invalid;
         }
-        ConfigurationProperty property = failure.getProperty();
         return new InvalidSettingsException(
                 failure.getName().toString(),
-                property == null ? null : property.getValue(),
+                valueOf(failure),
                 NestedExceptionUtils.getRootCause(failure) instanceof Rule rule
                         ? String.valueOf(rule.getMessage())
                         : rule(failure.getTarget().getType().toClass()));
+    }
+
+    private static @Nullable Object valueOf(BindException failure) {
+        if (failure.getCause() instanceof ConversionFailedException conversion) {
+            return conversion.getValue(); // the property itself may hold only a placeholder
+        }
+        ConfigurationProperty property = failure.getProperty();
+        return property == null ? null : property.getValue();
     }
 
     /** Both refusals in one. */

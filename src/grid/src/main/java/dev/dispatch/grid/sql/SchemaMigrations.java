@@ -7,8 +7,7 @@ import java.util.stream.IntStream;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The scripts that create and upgrade tables. Their history has the format of Flyway, with which released versions open
- * the store.
+ * The scripts that create and upgrade tables. Their history has the format of Flyway.
  *
  * @param folder below {@code dispatch/db}, with a folder for each {@link Dialect}
  * @param history the table that lists the applied scripts

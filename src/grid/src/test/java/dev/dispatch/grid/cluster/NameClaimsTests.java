@@ -125,7 +125,7 @@ class NameClaimsTests {
                 "shop-7d9f:" + member.getCluster().getLocalMember().getAddress().getPort();
 
         assertThat(claims(member).claim()).isEqualTo(name);
-        assertThat(claims(member, "dispatch.city=blue").claim()).isEqualTo("blue");
+        assertThat(claims(member, "dispatch.instance-name=blue").claim()).isEqualTo("blue");
 
         member.getMap(NameClaims.MAP).set(name, other);
         assertThat(claims(member).claim())

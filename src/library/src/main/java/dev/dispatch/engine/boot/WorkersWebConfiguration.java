@@ -13,7 +13,6 @@ import dev.dispatch.engine.console.Authorities;
 import dev.dispatch.engine.console.ConsoleAccess;
 import dev.dispatch.engine.console.ConsoleRoutes;
 import dev.dispatch.engine.console.KindLookup;
-import dev.dispatch.engine.settings.EngineSettings;
 import dev.dispatch.engine.settings.LibrarySetting;
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import dev.dispatch.worker.Workers;
@@ -28,8 +27,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.cloud.CloudPlatform;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
@@ -100,7 +97,7 @@ class WorkersWebConfiguration {
     }
 
     private static ConsoleAccess access(Environment settings, Authorities authorities) {
-        String role = withDefaultOfBundle(WEB_ROLE).valueIn(settings).strip();
+        String role = WEB_ROLE.valueIn(settings).strip();
         if (role.isEmpty()) {
             throw new InvalidSettingsException(WEB_ROLE.name(), role, "must be a role, or * for each logged-in user");
         }
@@ -116,7 +113,7 @@ class WorkersWebConfiguration {
         if (!authority.isEmpty()) {
             checkAuthority(authority, role, readOnlyRole, authorities);
         }
-        boolean local = withDefaultOfBundle(WEB_LOCAL).valueIn(settings);
+        boolean local = WEB_LOCAL.valueIn(settings);
         CloudPlatform platform = CloudPlatform.getActive(settings);
         boolean forwardsHeaders = LibrarySetting.bind(settings, "server.forward-headers-strategy", String.class)
                 .map(strategy -> !strategy.equalsIgnoreCase("none"))
@@ -146,13 +143,6 @@ class WorkersWebConfiguration {
         if (rule != null) {
             throw new InvalidSettingsException(WEB_AUTHORITY.name(), authority, rule);
         }
-    }
-
-    private static <T> LibrarySetting<T> withDefaultOfBundle(LibrarySetting<T> setting) {
-        T byDefault = new Binder(new MapConfigurationPropertySource(EngineSettings.releasedDefaults()))
-                .bind(setting.name(), setting.type())
-                .orElse(setting.byDefault());
-        return new LibrarySetting<>(setting.name(), setting.type(), byDefault);
     }
 
     private static @Nullable String traceUrl(Environment settings) {

@@ -87,7 +87,6 @@ public record ConsoleRoutes(
                 // A link that is only a query works under any name that a proxy gives to a page
                 .route(pages.and(param("file", "relocate.js")), request -> file(request, "workers/relocate.js"))
                 .route(pages, this::page)
-                .GET(root + "/files/workers/icon.svg", request -> file(request, "static/logo.svg")) // a released path
                 .GET(
                         root + "/files/workers/{file:[a-z]+\\.(?:css|js|svg)}",
                         request -> file(request, "workers/" + request.pathVariable("file")))
@@ -95,10 +94,7 @@ public record ConsoleRoutes(
                         root + "/files/{file:colours\\.css|logo\\.svg|skyline\\.svg}",
                         request -> file(request, "static/" + request.pathVariable("file")))
                 .GET(root + "/api/instances", instancesApi::list)
-                .GET(root + "/api/centers", instancesApi::listAsCenters)
-                .POST(
-                        root + "/api/{collection:instances|centers}/{id}/{action:drain|resume}",
-                        instancesApi::drainOrResume)
+                .POST(root + "/api/instances/{id}/{action:drain|resume}", instancesApi::drainOrResume)
                 .GET(root + "/api/kinds/{kind}", kindsApi::find)
                 .POST(root + "/api/kinds/{kind}/{action:pause|resume}", pausesApi::pauseOrResume)
                 .GET(root + "/api/pauses", pausesApi::list)

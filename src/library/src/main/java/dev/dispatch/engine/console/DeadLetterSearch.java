@@ -3,7 +3,6 @@ package dev.dispatch.engine.console;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.model.value.MessageSelection;
 import dev.dispatch.engine.store.WorkerStore;
-import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.registry.RosterClient;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,13 +13,11 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.HttpStatus;
 import org.springframework.util.Assert;
-import org.springframework.web.server.ResponseStatusException;
 
 /**
- * Resolves a search of the JSON of dead letters to their ids. A command cannot carry the text instead, because
- * a roster lacks the JSON that has moved to the store.
+ * Resolves a search of the JSON of dead letters to their ids. A command cannot carry the text instead, because a roster
+ * lacks the JSON that has moved to the store.
  *
  * <p>The search ignores case, and reads all stored dead letters of the kind.
  */

@@ -12,29 +12,12 @@ import java.util.function.Supplier;
 import org.springframework.web.server.ResponseStatusException;
 import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
-import tools.jackson.databind.node.ObjectNode;
 
 /** The API of the instances. */
 record InstancesController(Supplier<Instances> instances, Supplier<Overview> overview) {
     ServerResponse list(ServerRequest request) {
         parameters(request);
         return json(overview.get().read());
-    }
-
-    /**
-     * The same list with the released names of its fields: {@code centers} for {@code instances}, and {@code city} for
-     * {@code name}.
-     */
-    ServerResponse listAsCenters(ServerRequest request) {
-        parameters(request);
-        ObjectNode view = Http.JSON.valueToTree(overview.get().read());
-        view.get("instances").forEach(instance -> rename((ObjectNode) instance, "name", "city"));
-        rename(view, "instances", "centers");
-        return json(view);
-    }
-
-    private static void rename(ObjectNode object, String from, String to) {
-        object.set(to, object.remove(from));
     }
 
     /** Needs no CSRF protection, because another site cannot read the id. */

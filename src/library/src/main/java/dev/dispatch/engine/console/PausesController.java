@@ -2,7 +2,6 @@ package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.KindPauses;
-import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
 import java.security.Principal;

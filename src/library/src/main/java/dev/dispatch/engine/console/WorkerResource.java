@@ -2,7 +2,6 @@ package dev.dispatch.engine.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -64,13 +63,6 @@ record WorkerResource(
                 return new Job(Objects.requireNonNullElseGet(e.getMessage(), e::toString), timeoutMillis);
             }
         }
-    }
-
-    /** The released alias of {@code instance}. */
-    @JsonProperty
-    @Nullable
-    String center() {
-        return instance;
     }
 
     static WorkerResource ofEnded(WorkerSnapshot worker) {

@@ -5,12 +5,9 @@ import static dev.dispatch.engine.settings.LibrarySetting.bind;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import dev.dispatch.worker.Workers;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Properties;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,10 +17,9 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
-import org.springframework.core.env.PropertiesPropertySource;
-import org.springframework.core.io.support.PropertiesLoaderUtils;
 
 /**
  * The settings of the engine. They are those of its application, plus defaults that depend on the application, plus the
@@ -57,6 +53,7 @@ public final class EngineSettings {
 
     /** @throws InvalidSettingsException if a setting is invalid */
     public EngineSettings(ConfigurableApplicationContext application) {
+        refuseMinimumCenters(application.getEnvironment());
         test = new TestEnvironment(application.getEnvironment());
         StoreType chosen =
                 bind(application.getEnvironment(), STORE, StoreType.class).orElse(StoreType.NONE);
@@ -95,6 +92,18 @@ public final class EngineSettings {
         return storeType == StoreType.APPLICATION;
     }
 
+    /**
+     * Other unknown settings only get a warning, but an application that ignored this one would run without a quorum.
+     */
+    private static void refuseMinimumCenters(Environment settings) {
+        String name = "dispatch.cluster.minimum-centers";
+        String value = bind(settings, name, String.class).orElse("");
+        if (!value.isBlank()) {
+            throw new InvalidSettingsException(
+                    name, value, "is a setting of dispatch centers; rename it to dispatch.cluster.minimum-instances");
+        }
+    }
+
     /** The property sources of the application, in its order. */
     private static ConfigurableEnvironment environment(ConfigurableApplicationContext application, StoreType store) {
         // Not merge(): a new environment has system properties and variables of its own, which would come first
@@ -104,19 +113,9 @@ public final class EngineSettings {
                 new MapPropertySource("dispatchStore", Map.of(STORE, store == StoreType.SQLITE ? "sqlite" : "none")));
         sources.addLast(
                 new MapPropertySource("dispatchDefaults", Map.of("dispatch.cluster.name", clusterName(application))));
-        sources.addLast(new PropertiesPropertySource("dispatchReleasedDefaults", releasedDefaults()));
         ConfigurableEnvironment environment = new AbstractEnvironment(sources) {};
         ConfigurationPropertySources.attach(environment);
         return environment;
-    }
-
-    /** Empty, unless the application has the coordinates of the first release, {@code dev.dispatch:dispatch}. */
-    public static Properties releasedDefaults() {
-        try {
-            return PropertiesLoaderUtils.loadAllProperties("META-INF/dispatch-defaults.properties");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** By default, only the instances of one application form a cluster. */
@@ -142,10 +141,9 @@ public final class EngineSettings {
                 "dispatch.cluster.tls",
                 false,
                 "dispatch.cluster.members",
-                "127.0.0.1"));
-        settings.put(
+                "127.0.0.1",
                 "dispatch.cluster.minimum-instances",
-                test.isSetByTest("dispatch.cluster.minimum-centers") ? "${dispatch.cluster.minimum-centers}" : 1);
+                1));
         if (test.dropsStore()) { // else the store knows the cluster by its name
             settings.put("dispatch.cluster.name", "test-" + UUID.randomUUID());
             settings.put("dispatch.store.url", "");

@@ -87,7 +87,8 @@ class MailboxTests {
     }
 
     private List<WorkerSnapshot> exchange(int limit, TurnResult... results) {
-        Exchange.Request request = Exchange.Request.of(Set.of(process), limit, Exchange.Request.Option.TAKES_SUSPECT, Exchange.Request.Option.AWAITS_COMMANDS);
+        Exchange.Request request = Exchange.Request.of(
+                Set.of(process), limit, Exchange.Request.Option.TAKES_SUSPECT, Exchange.Request.Option.AWAITS_COMMANDS);
         Placement here = new Placement(process, "", Instant.ofEpochMilli(now));
         nextToken += 2;
         return roster.exchange(new Exchange(

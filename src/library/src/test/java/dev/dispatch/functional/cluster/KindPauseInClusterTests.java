@@ -50,8 +50,7 @@ class KindPauseInClusterTests {
         wallets(first).enlist("Own", Wallet.EMPTY);
         wallets(first).pause("Own");
 
-        assertThat(post(second, "wallets/pause", "ada", "{}"))
-                .hasBodyTextEqualTo("{\"paused\":true}");
+        assertThat(post(second, "wallets/pause", "ada", "{}")).hasBodyTextEqualTo("{\"paused\":true}");
         await().until(() -> pauseSeconds(first) > 0);
         assertThat(post(first, "wallets/pause", "ada", "")).hasStatusOk();
         NAMES.forEach(name -> wallets(first).send(name, new Deposit("sent", 1)));

@@ -165,15 +165,15 @@ class OneClusterTests {
                 .ignoreExceptions()
                 .until(() -> get.apply("/actuator/health/liveness").startsWith("200"));
         assertThat(get.apply("/actuator/health/readiness")).startsWith("503");
-        for (String path : List.of("/actuator/health", "/dispatch/api/centers", "/dispatch/api/workers")) {
+        for (String path : List.of("/actuator/health", "/dispatch/api/instances", "/dispatch/api/workers")) {
             await().untilAsserted(
                             () -> assertThat(get.apply(path)).contains("Set dispatch.cluster.discovery=database"));
         }
 
-        JsonNode instances =
-                JsonMapper.shared().readTree(get.apply("/dispatch/api/centers").substring("200 ".length()));
-        assertThat(instances.at("/centers/0/mayAct").booleanValue()).isFalse();
-        assertThat(instances.at("/centers/0/trouble").stringValue()).contains("Set dispatch.cluster.discovery");
+        JsonNode instances = JsonMapper.shared()
+                .readTree(get.apply("/dispatch/api/instances").substring("200 ".length()));
+        assertThat(instances.at("/instances/0/mayAct").booleanValue()).isFalse();
+        assertThat(instances.at("/instances/0/trouble").stringValue()).contains("Set dispatch.cluster.discovery");
         assertThat(instances.get("others")).singleElement().satisfies(other -> {
             assertThat(other.get("host").stringValue()).startsWith(HostName.local());
             assertThat(other.get("mayAct").booleanValue()).isTrue();

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -138,18 +137,16 @@ class InstancesApiTests {
     }
 
     @Test
-    void workersAreSortedByInstanceUnderBothNames() {
+    void workersAreSortedByInstance() {
         Workers<DeviceApplication.Device> devices = workers(first, "devices");
         IntStream.range(0, 20)
                 .forEach(number -> devices.enlist("D" + number, new DeviceApplication.Device("10.0.0.1", 0)));
 
-        for (String field : List.of("instance", "center")) {
-            await().untilAsserted(() -> assertThat(
-                            get("/dispatch/api/workers/devices?sort=" + field).findValuesAsString(field))
-                    .hasSize(20)
-                    .containsOnly("Gotham", other.host())
-                    .isSorted());
-        }
+        await().untilAsserted(() -> assertThat(
+                        get("/dispatch/api/workers/devices?sort=instance").findValuesAsString("instance"))
+                .hasSize(20)
+                .containsOnly("Gotham", other.host())
+                .isSorted());
     }
 
     private JsonNode get() {

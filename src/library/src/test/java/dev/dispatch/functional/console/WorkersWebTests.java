@@ -120,7 +120,6 @@ class WorkersWebTests {
                         "name",
                         "state",
                         "instance",
-                        "center",
                         "enlistedAt",
                         "nextTurnAt",
                         "runningSince",

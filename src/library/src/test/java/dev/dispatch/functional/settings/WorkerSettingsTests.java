@@ -102,7 +102,7 @@ class WorkerSettingsTests {
     @ParameterizedTest
     @CsvSource({
         "dispatch.cluster.members[0], 127.0.0.1",
-        "dispatch.cluster.minimumCenters, 2",
+        "dispatch.cluster.minimumInstances, 2",
         "dispatch.web.enabled, false",
         "dispatch.workers, ''",
         "DISPATCH_JAVA_OPTS, -Xmx1g"

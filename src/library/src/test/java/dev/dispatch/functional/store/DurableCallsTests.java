@@ -399,7 +399,7 @@ class DurableCallsTests {
         Workers<Counter> counters = start(database);
         start(database);
         counters.enlist(asleep(names("Probe", 50)));
-        await().until(() -> counters.stream().map(Status::center).distinct().count() == 2);
+        await().until(() -> counters.stream().map(Status::instance).distinct().count() == 2);
         return counters;
     }
 

@@ -80,7 +80,7 @@ class HangingTurnsTests {
         start();
         start();
         jobs().enlist(many(100, "first"));
-        await().until(() -> jobs().stream().map(Status::center).distinct().count() == 2);
+        await().until(() -> jobs().stream().map(Status::instance).distinct().count() == 2);
         // After quick turns, an instance takes more turns than it has threads
         jobs().enlist(many(1_500, "quick"));
         await().until(() -> jobs().stream().allMatch(job -> job.state().equals("done")));

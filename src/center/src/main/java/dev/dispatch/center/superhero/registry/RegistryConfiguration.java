@@ -14,7 +14,6 @@ import dev.dispatch.grid.registry.RosterMerges;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StoreLocation;
-import dev.dispatch.registry.protocol.RegistryMergePolicy;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;

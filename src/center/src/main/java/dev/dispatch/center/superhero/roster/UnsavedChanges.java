@@ -1,6 +1,5 @@
 package dev.dispatch.center.superhero.roster;
 
-import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;
 
@@ -13,22 +12,10 @@ import java.util.List;
  * @param incomplete there were too many to list, or the roster was merged: all workers of the roster must be saved
  * @param overflowed there were too many to list, so the ends of workers may be missing, too
  * @param workers the changed workers, in order of their changes
- * @param receipts always empty; part of the released protocol
  */
 public record UnsavedChanges(
-        long from,
-        long upTo,
-        long end,
-        boolean incomplete,
-        boolean overflowed,
-        List<WorkerSnapshot> workers,
-        List<OutboxReceipt> receipts) {
+        long from, long upTo, long end, boolean incomplete, boolean overflowed, List<WorkerSnapshot> workers) {
     static final UnsavedChanges NONE = new UnsavedChanges(0, 0, 0, false, false, List.of());
-
-    public UnsavedChanges(
-            long from, long upTo, long end, boolean incomplete, boolean overflowed, List<WorkerSnapshot> workers) {
-        this(from, upTo, end, incomplete, overflowed, workers, List.of());
-    }
 
     /** Number of unsaved changes. */
     public long waiting() {

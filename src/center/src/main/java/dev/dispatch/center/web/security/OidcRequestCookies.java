@@ -92,7 +92,7 @@ record OidcRequestCookies(Cookies cookies) implements AuthorizationRequestReposi
 
     /**
      * Writes only what the end of a login needs, because the whole request is twice as large. The format is that of
-     * Spring's mapper, so that a center of an earlier version can end the login.
+     * Spring's mapper, which reads the cookie.
      */
     private static String toShortJson(OAuth2AuthorizationRequest request, String page) {
         Map<String, Object> attributes = new LinkedHashMap<>(Map.of("@class", HashMap.class.getName()));

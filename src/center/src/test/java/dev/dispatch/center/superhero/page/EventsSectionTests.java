@@ -22,11 +22,6 @@ record EventsSectionTests(TemplateRenderer templates) {
                 .doesNotContain("01:04:05");
     }
 
-    @Test
-    void eventOfAnOlderCenterShowsTheTimeOfTheCluster() {
-        assertThat(render(Instant.EPOCH)).contains(">01:04:05<");
-    }
-
     private String render(Instant wallTime) {
         FeedEvent event =
                 new FeedEvent(CLUSTER_TIME, wallTime, FeedEvent.Type.CENTER_JOINED, "Gotham joined", null, "Gotham");

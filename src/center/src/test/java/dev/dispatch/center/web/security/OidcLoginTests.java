@@ -24,11 +24,8 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
-import org.springframework.security.jackson.SecurityJacksonModules;
-import org.springframework.security.oauth2.core.endpoint.OAuth2AuthorizationRequest;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Logins by an identity provider. */
 class OidcLoginTests extends LoginCenterTest {
@@ -264,24 +261,6 @@ class OidcLoginTests extends LoginCenterTest {
             })
     void cookieOfOtherVersionMeansToLogInAgain(String json, @Autowired Cookies cookies) {
         assertThat(finishLogin(json, cookies)).startsWith("/login?problem=NO_COOKIE");
-    }
-
-    /** Earlier versions keep the whole request in the cookie. They read a cookie with the same mapper as this one. */
-    @Test
-    void loginThatAnEarlierVersionBeganEndsHere(@Autowired Cookies cookies) {
-        OAuth2AuthorizationRequest request = OAuth2AuthorizationRequest.authorizationCode()
-                .authorizationUri(provider.issuer() + "/authorize")
-                .clientId(IdentityProvider.CLIENT)
-                .scope("openid")
-                .state("1")
-                .redirectUri(visitor.origin() + "/login/oauth2/code/castle")
-                .attributes(Map.of("registration_id", "castle", "to", "/?search=old"))
-                .build();
-        JsonMapper json = JsonMapper.builder()
-                .addModules(SecurityJacksonModules.getModules(getClass().getClassLoader()))
-                .build();
-
-        assertThat(finishLogin(json.writeValueAsString(request), cookies)).isEqualTo("/?search=old");
     }
 
     /** Returns the page to which the answer of the provider leads, if the cookie of the login has this text. */

@@ -39,8 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>It updates Hazelcast's replica versions, so Hazelcast still repairs a backup that has missed a change.
  *
  * <p>Hazelcast replicates each partition by itself, and its messages are expensive. No public operation covers several
- * partitions and waits for their backups. Centers do not use this class, because that change would break their rolling
- * upgrade.
+ * partitions and waits for their backups. Only applications use this class.
  */
 public final class Transport {
     private static final String KEY = "dispatch.transport";

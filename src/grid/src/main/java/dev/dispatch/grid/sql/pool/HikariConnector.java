@@ -47,7 +47,7 @@ final class HikariConnector {
     private static final Duration KEEP_LATE = Duration.ofMinutes(1);
 
     private final HikariDataSource pool;
-    private final PostgresqlHosts hosts = new PostgresqlHosts(true);
+    private final PostgresqlHosts hosts = new PostgresqlHosts();
     private final Queue<CompletableFuture<Connection>> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicReference<@Nullable Connection> late = new AtomicReference<>();
 

@@ -45,8 +45,7 @@ final class PostgresqlDriver {
             }
         }
         rest = override(rest, settings, PGProperty.PASSWORD, password);
-        // Released versions start with several hosts even if all refuse the login, and connect once that is mended
-        PostgresqlHosts hosts = new PostgresqlHosts(false);
+        PostgresqlHosts hosts = new PostgresqlHosts();
         Driver driver = new Driver();
         return new SimpleDriverDataSource(driver, rest, settings) {
             @Override

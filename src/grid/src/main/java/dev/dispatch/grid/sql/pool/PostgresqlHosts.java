@@ -44,13 +44,6 @@ final class PostgresqlHosts {
      */
     private final AtomicInteger latest = new AtomicInteger();
 
-    private final boolean mayRefuse;
-
-    /** {@code mayRefuse} lets the same error at all hosts refuse a start. Otherwise each failure is an outage. */
-    PostgresqlHosts(boolean mayRefuse) {
-        this.mayRefuse = mayRefuse;
-    }
-
     /** Makes the next connection begin with another host, because a host can accept a connection and then hang. */
     void skipLatest() {
         latest.incrementAndGet();
@@ -99,9 +92,8 @@ final class PostgresqlHosts {
     /**
      * A refusal counts only if all hosts agree. A standby may refuse each login, while the primary is only restarting.
      */
-    private SQLException combine(List<SQLException> failures) {
-        if (mayRefuse
-                && failures.stream().map(SQLException::getSQLState).distinct().count() == 1) {
+    private static SQLException combine(List<SQLException> failures) {
+        if (failures.stream().map(SQLException::getSQLState).distinct().count() == 1) {
             return failures.get(0);
         }
         SQLException outage =

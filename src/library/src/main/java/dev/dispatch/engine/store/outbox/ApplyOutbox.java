@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param limit of a mailbox
  */
-public record ApplyOutbox(
-        Mark from, List<Change> changes, int limit, long now, long clusterTime)
+public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, long clusterTime)
         implements WorkerCommand<long[]> {
 
     public enum Result {

@@ -15,8 +15,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the pauses of kinds as rows of {@code dispatch_cluster}. Each heartbeat reads that table anyway, so the
- * pauses cost no further query. Thread-safe.
+ * Stores the pauses of kinds as rows of {@code dispatch_cluster}. Each heartbeat reads that table anyway, so the pauses
+ * cost no further query. Thread-safe.
  *
  * <p>{@code name} has a prefix and the kind, {@code epoch} the time, and {@code secret} the user. A change of the
  * cluster's secret sets the user to null.

@@ -51,10 +51,7 @@ final class JobInvoker {
         }
     }
 
-    /**
-     * Finds the same mistakes in a subclass, or in a repeated annotation. Released programs start with these, so they
-     * only get a warning.
-     */
+    /** Warns of the same mistakes in a subclass, or in a repeated annotation. */
     private void warnOfMistakesIn(Class<?> type) {
         Method method = AopUtils.getMostSpecificMethod(job.method(), type);
         boolean isScheduled = !AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class)

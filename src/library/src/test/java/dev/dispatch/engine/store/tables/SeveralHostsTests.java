@@ -231,23 +231,21 @@ public class SeveralHostsTests {
     }
 
     @Test
-    void wrongPasswordAtSeveralHostsOfTheStoreUrlIsAnOutage() throws IOException {
+    void wrongPasswordAtOneHostIsAnOutageWhileAnotherHostIsDead() throws IOException {
         String url = PostgresqlServer.shared().url("postgres") + DISTANT + PATIENT + "&password=wrong";
         try (DeadHost gone = new DeadHost()) {
             assertThat(stores.store(gone.before(url)).status().failure()).contains("password authentication failed");
         }
-
-        assertThat(stores.store(url.replaceFirst("//([^/]+)", "//$1,$1"))
-                        .status()
-                        .failure())
-                .contains("password authentication failed");
     }
 
     @Test
-    void wrongPasswordAtAllHostsOfAPoolRefusesTheStart() {
-        String url = PostgresqlServer.shared().url("postgres").replaceFirst("//([^/]+)", "//$1,$1");
+    void wrongPasswordAtAllHostsRefusesTheStart() {
+        String url = PostgresqlServer.shared().url("postgres").replaceFirst("//([^/]+)", "//$1,$1") + "?password=wrong";
 
-        assertThatThrownBy(() -> stores.store(stores.pool(url + "?password=wrong")))
+        assertThatThrownBy(() -> stores.store(url))
+                .isInstanceOf(StartRefusedException.class)
+                .hasMessageContaining("password authentication failed");
+        assertThatThrownBy(() -> stores.store(stores.pool(url)))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("password authentication failed");
     }

@@ -43,9 +43,7 @@ public class History {
     /** One entry for each city and window. */
     private final IMap<String, Sample> samples;
 
-    /**
-     * The number of all heroes by window. A map of its own, because older centers would draw a sample as another city.
-     */
+    /** The number of all heroes by window. */
     private final IMap<Long, Long> totals;
 
     private final HeroCounter counter;

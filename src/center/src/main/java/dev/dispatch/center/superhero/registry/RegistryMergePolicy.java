@@ -1,11 +1,8 @@
-package dev.dispatch.registry.protocol;
+package dev.dispatch.center.superhero.registry;
 
-import dev.dispatch.center.superhero.registry.PlannedTermination;
 import dev.dispatch.grid.registry.RosterMergePolicy;
 
-/**
- * Also takes the later state of a planned termination. Earlier centers send and expect a class of exactly this name.
- */
+/** Also takes the later state of a planned termination. Travels by its class name. */
 public class RegistryMergePolicy extends RosterMergePolicy {
     @Override
     protected Object combine(Object present, Object other) {
