@@ -20,10 +20,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/**
- * A Spring Boot application with Dispatch. Except for messages and transactions, it calls only what the first release
- * has, so it runs with any build.
- */
+/** A Spring Boot application with Dispatch. */
 final class DispatchSystem implements WorkerSystem {
 
     private static final String KIND = "devices";
