@@ -44,7 +44,6 @@
         <module>src/library</module>
         <module>src/center</module>
         <module>src/starter</module>
-        <module>src/bundle</module>
     </modules>
 
     <properties>
@@ -309,7 +308,7 @@
             </properties>
         </profile>
         <profile>
-            <!-- For bin/release. The starter and the bundle add their sources and Javadoc -->
+            <!-- For bin/release. The starter adds its sources and Javadoc -->
             <id>release</id>
             <properties>
                 <reduce.pom>true</reduce.pom>

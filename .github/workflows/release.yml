@@ -79,7 +79,7 @@ jobs:
       - uses: actions/download-artifact@v8
         with:
           name: staged
-      - name: Upload the starter and the bundle
+      - name: Upload the starter
         id: upload
         env:
           CREDENTIALS: ${{ secrets.CENTRAL_USERNAME }}:${{ secrets.CENTRAL_PASSWORD }}

@@ -275,7 +275,6 @@
                                     <sourcepath>${library.sources}</sourcepath>
                                     <sourceFileIncludes>
                                         <include>dev/dispatch/worker/*.java</include>
-                                        <include>dev/dispatch/registry/*.java</include>
                                     </sourceFileIncludes>
                                     <!-- Takes the engine from its jar: its sources import optional libraries -->
                                     <additionalOptions>--source-path "${project.build.directory}"</additionalOptions>

@@ -20,13 +20,16 @@ enum Host {
             boot("actuator"),
             "io.micrometer:micrometer-tracing",
             "com.zaxxer:HikariCP",
+            "org.springframework:spring-jdbc",
+            "org.postgresql:postgresql",
+            "org.xerial:sqlite-jdbc",
             "javax.cache:cache-api",
             "com.github.ben-manes.caffeine:caffeine"),
     CACHE_PROVIDER(
             SpringBootVersion.getVersion(), boot("cache"), boot("actuator"), "com.github.ben-manes.caffeine:jcache"),
     OWN_HAZELCAST("4.1.0", "com.hazelcast:hazelcast"),
     CLASSIC(SpringBootVersion.getVersion(), boot("classic")),
-    /** Has the two libraries that the released coordinates bring: the classic starter adds beans for them. */
+    /** Has two optional libraries of the core, for which the classic starter adds beans. */
     CLASSIC_WITH_LIBRARIES(
             SpringBootVersion.getVersion(),
             boot("classic"),
@@ -42,11 +45,9 @@ enum Host {
     /** What a team adds. */
     enum With {
         NOTHING(""),
-        STARTER(dispatch("dispatch-spring-boot-starter", "jar")),
-        /** Its jar has only a file of defaults, and is built after these tests. */
-        BUNDLE(dispatch("dispatch", "pom")),
-        /** A plain Hazelcast, like that of the first release. */
-        CORE(dispatch("dispatch-core", "jar"));
+        STARTER(dispatch("dispatch-spring-boot-starter")),
+        /** The library with a Hazelcast that is not relocated. */
+        CORE(dispatch("dispatch-core"));
 
         private final String dependency;
 
@@ -129,9 +130,8 @@ enum Host {
         return "org.springframework.boot:spring-boot-starter-" + starter;
     }
 
-    private static String dispatch(String artifact, String type) {
-        return dependency(
-                "dev.dispatch:" + artifact, "<version>%s</version><type>%s</type>".formatted(Maven.VERSION, type));
+    private static String dispatch(String artifact) {
+        return dependency("dev.dispatch:%s:%s".formatted(artifact, Maven.VERSION), "");
     }
 
     private static String dependency(String coordinates, String more) {

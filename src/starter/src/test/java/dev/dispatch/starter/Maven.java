@@ -29,7 +29,6 @@ record Maven(Path repository) {
         maven.install("dispatch-core", "jar", Path.of("src/library/target/dispatch-core-%s.jar".formatted(VERSION)));
         maven.install("dispatch-spring-boot-starter", "pom", Path.of("src/starter/pom.xml"));
         maven.install("dispatch-spring-boot-starter", "jar", Host.JAR);
-        maven.install("dispatch", "pom", Path.of("src/bundle/pom.xml"));
         return maven;
     }
 

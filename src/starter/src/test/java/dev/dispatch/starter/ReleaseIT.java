@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.web.client.RestClient;
 
 /** Stages the last commit with {@code bin/release} and a throwaway key, and uses the result. */
@@ -77,8 +76,8 @@ class ReleaseIT {
 
         // The first field is the key that has signed, and the last one is its primary key
         assertThat(output.lines().filter(line -> line.contains("VALIDSIG")))
-                .as("the center, the SBOM, and the POM and three jars of two artifacts")
-                .hasSize(10)
+                .as("the center, the SBOM, and the POM and three jars of the starter")
+                .hasSize(6)
                 .allMatch(line -> line.matches(".* VALIDSIG (\\w{40}) .* \\1"));
     }
 
@@ -89,8 +88,8 @@ class ReleaseIT {
         assertThat(read(staged(CENTER), "META-INF/LICENSE")).isEqualTo(license);
         try (Stream<Path> files = Files.walk(staged("repository"))) {
             assertThat(files.filter(file -> file.toString().endsWith(".jar")))
-                    .as("three jars of two artifacts")
-                    .hasSize(6)
+                    .as("the classes, the sources and the Javadoc of the starter")
+                    .hasSize(3)
                     .allSatisfy(jar -> assertThat(read(jar, "META-INF/LICENSE")).isEqualTo(license));
         }
     }
@@ -119,22 +118,21 @@ class ReleaseIT {
         "LICENSE-ClassGraph.txt, Luke Hutchison"
     })
     void starterHasTheNoticesOfTheCodeInHazelcast(String file, String owner) throws IOException {
-        assertThat(read(published(STARTER, ".jar"), file))
+        assertThat(read(published(".jar"), file))
                 .containsPattern("Copyright .* " + owner)
                 .contains("Permission is hereby granted");
     }
 
     @Test
     void footerOfTheJavadocNamesTheLicense() throws IOException {
-        assertThat(read(published(STARTER, "-javadoc.jar"), "dev/dispatch/worker/Worker.html"))
+        assertThat(read(published("-javadoc.jar"), "dev/dispatch/worker/Worker.html"))
                 .contains("Licensed under the Apache License")
                 .doesNotContainIgnoringCase("All rights reserved");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {STARTER, "dispatch"})
-    void pomIsCompleteAndNamesNoUnpublishedModule(String artifact) {
-        assertThat(published(artifact, ".pom"))
+    @Test
+    void pomIsCompleteAndNamesNoUnpublishedModule() {
+        assertThat(published(".pom"))
                 .content()
                 .contains("<description>", "<license>", "<name>Smith &amp; Co &lt;3</name>")
                 .contains("\n  <url>https://example.org/owner/project<", ">scm:git:https://example.org/owner/project<")
@@ -143,17 +141,16 @@ class ReleaseIT {
 
     @Test
     void starterHasSourcesJavadocAndSbom() throws IOException {
-        assertThat(entries(published(STARTER, "-sources.jar"))).contains("dev/dispatch/worker/Worker.java");
-        assertThat(entries(published(STARTER, "-javadoc.jar")))
-                .contains("dev/dispatch/worker/Worker.html", "dev/dispatch/registry/RegistryUnavailableException.html")
+        assertThat(entries(published("-sources.jar"))).contains("dev/dispatch/worker/Worker.java");
+        assertThat(entries(published("-javadoc.jar")))
+                .contains("dev/dispatch/worker/Worker.html", "dev/dispatch/worker/WorkersUnavailableException.html")
                 .noneMatch(name -> name.contains("engine"));
-        assertThat(published(STARTER, "-cyclonedx.json")).content().contains("pkg:maven/com.hazelcast/hazelcast@");
+        assertThat(published("-cyclonedx.json")).content().contains("pkg:maven/com.hazelcast/hazelcast@");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {STARTER, "dispatch"})
-    void applicationOfTheTutorialTakesATurn(String artifact, @TempDir Path office) throws Exception {
-        assertTutorialTakesATurn(office, staged("repository"), NAMESPACE, artifact, VERSION);
+    @Test
+    void applicationOfTheTutorialTakesATurn(@TempDir Path office) throws Exception {
+        assertTutorialTakesATurn(office, staged("repository"), NAMESPACE, VERSION);
     }
 
     @Test
@@ -165,10 +162,10 @@ class ReleaseIT {
         Maven.withoutDispatch(folder.resolve("developer"))
                 .run(clone, "-Dmaven.test.skip=true", "-Drelease.folder=" + snapshots, "deploy");
 
-        assertTutorialTakesATurn(office, snapshots, "dev.dispatch", "dispatch", Maven.VERSION);
+        assertTutorialTakesATurn(office, snapshots, "dev.dispatch", Maven.VERSION);
     }
 
-    private void assertTutorialTakesATurn(Path office, Path source, String group, String artifact, String version)
+    private void assertTutorialTakesATurn(Path office, Path source, String group, String version)
             throws Exception {
         String repository = "<repositories><repository><id>staged</id><url>%s</url></repository></repositories>"
                 .formatted(source.toUri());
@@ -183,7 +180,7 @@ class ReleaseIT {
                             .replaceAll(
                                     "<groupId>.*\\s+<artifactId>" + STARTER + ".*\\s+<version>.*",
                                     "<groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version>"
-                                            .formatted(group, artifact, version))
+                                            .formatted(group, STARTER, version))
                             .replace("<build>", repository + "<build>"));
         }
         Maven.withoutDispatch(office.resolve("repository")).run(office, "package");
@@ -256,9 +253,9 @@ class ReleaseIT {
         return folder.resolve(Path.of("a clone/target/release", VERSION, name));
     }
 
-    private static Path published(String artifact, String suffix) {
+    private static Path published(String suffix) {
         return staged("repository")
-                .resolve(Path.of(NAMESPACE.replace('.', '/'), artifact, VERSION, artifact + "-" + VERSION + suffix));
+                .resolve(Path.of(NAMESPACE.replace('.', '/'), STARTER, VERSION, STARTER + "-" + VERSION + suffix));
     }
 
     private static List<String> entries(Path jar) throws IOException {

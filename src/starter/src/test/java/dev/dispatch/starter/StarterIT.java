@@ -31,10 +31,10 @@ import org.springframework.web.client.RestClient;
 @Nightly
 class StarterIT {
 
-    private static final Path BUNDLE = Path.of("src/bundle/src/main/resources").toAbsolutePath();
     private static final Path NGINX = Path.of("/usr/sbin/nginx");
     private static final String MAIN = HostApplication.class.getName();
     private static final String TURN = "Turn of a worker from ";
+    private static final String ADMIT_LOCAL = "-Ddispatch.web.local=true";
 
     /** What Dispatch and the workers of the host may add to its inventory. */
     private static final String OWN = "bean (counter\\w*|scopedTarget.counter): .*|bean .*: \\w+ dev\\.dispatch\\..*"
@@ -61,15 +61,15 @@ class StarterIT {
 
     @ParameterizedTest
     @CsvSource({
-        "CACHE_API,      STARTER, cache pets: com.github.benmanes.caffeine.cache.",
-        "CACHE_PROVIDER, BUNDLE,  cache pets: com.github.benmanes.caffeine.jcache.",
-        "OWN_HAZELCAST,  STARTER, MBean com.hazelcast: HazelcastInstance",
-        "CLASSIC,        STARTER, route {GET [/dispatch]}",
-        "CLASSIC_WITH_LIBRARIES, BUNDLE, route {GET [/dispatch]}"
+        "CACHE_API,              cache pets: com.github.benmanes.caffeine.cache.",
+        "CACHE_PROVIDER,         cache pets: com.github.benmanes.caffeine.jcache.",
+        "OWN_HAZELCAST,          MBean com.hazelcast: HazelcastInstance",
+        "CLASSIC,                route {GET [/dispatch]}",
+        "CLASSIC_WITH_LIBRARIES, route {GET [/dispatch]}"
     })
-    void applicationStaysAsItIs(Host host, With with, String fact) throws IOException {
+    void applicationStaysAsItIs(Host host, String fact) throws IOException {
         Program before = start(host, With.NOTHING);
-        Program after = start(host, with);
+        Program after = start(host, With.STARTER);
 
         List<String> facts = inventory(before);
         assertThat(facts).anyMatch(each -> each.startsWith(fact));
@@ -98,14 +98,6 @@ class StarterIT {
                         .awaitExit(1))
                 .contains("add the dependency org.springframework:spring-jdbc")
                 .doesNotContain("\tat ");
-    }
-
-    @Test
-    void releasedCoordinatesAddTheirDrivers() throws IOException {
-        List<Path> added = new ArrayList<>(Host.MINIMAL.jars(folder, With.BUNDLE));
-        added.removeAll(Host.MINIMAL.jars(folder, With.STARTER));
-
-        assertThat(added).map(StarterIT::artifact).contains("postgresql", "sqlite-jdbc", "flyway-database-postgresql");
     }
 
     @Test
@@ -140,7 +132,7 @@ class StarterIT {
     @Test
     void coreCompilesAgainstTheOldestSpringBoot(@TempDir Path classes) throws IOException {
         String oldest =
-                classPath(Host.CACHE_API, With.BUNDLE) + File.pathSeparator + classPath(Host.MINIMAL, With.CORE);
+                classPath(Host.CACHE_API, With.STARTER) + File.pathSeparator + classPath(Host.MINIMAL, With.CORE);
 
         Builds.compile(Path.of("src/grid/src/main/java"), oldest, classes);
         Builds.compile(Path.of("src/library/src/main/java"), classes + File.pathSeparator + oldest, classes);
@@ -148,7 +140,7 @@ class StarterIT {
 
     @Test
     void springBoot3IsRefusedBeforeAnyBeanExists() throws Exception {
-        assertThat(start(Host.BOOT_3, With.BUNDLE).awaitExit(1))
+        assertThat(start(Host.BOOT_3, With.STARTER).awaitExit(1))
                 .contains("Dispatch needs Spring Boot 4.0 or later, but this application has 3.5.0")
                 .doesNotContain(HostApplication.CREATED, "\tat ");
     }
@@ -180,17 +172,21 @@ class StarterIT {
         assertThat(get(running, "/dispatch/api/workers")).contains("\"workers\":50");
     }
 
-    /** HTTP/1.0 is the only sign of a plain nginx, and its default only before version 1.29.7. */
+    /**
+     * A proxy on this machine must not get what {@code dispatch.web.local} admits. HTTP/1.0 is the only sign of a plain
+     * nginx, and its default only before version 1.29.7.
+     */
     @ParameterizedTest
     @CsvSource({
-        "STARTER, 1.1, server.forward-headers-strategy=none",
-        "BUNDLE,  1.0, server.forward-headers-strategy=none",
-        "BUNDLE,  1.1, spring.main.cloud-platform=kubernetes",
-        "BUNDLE,  1.0, server.tomcat.remoteip.remote-ip-header=X-Forwarded-For"
+        "false, 1.1, server.forward-headers-strategy=none",
+        "true,  1.0, server.forward-headers-strategy=none",
+        "true,  1.1, spring.main.cloud-platform=kubernetes",
+        "true,  1.0, server.tomcat.remoteip.remote-ip-header=X-Forwarded-For"
     })
-    void consoleRefusesAnonymousRequestsThroughAProxy(With with, String http, String setting) throws IOException {
+    void consoleRefusesAnonymousRequestsThroughAProxy(boolean admitsLocal, String http, String setting) throws IOException {
         assumeTrue(Files.isExecutable(NGINX), "needs Debian's package nginx-light");
-        start(classPath(Host.MINIMAL, with), "-D" + setting).awaitOutput(HostApplication.READY);
+        String[] flags = admitsLocal ? new String[] {"-D" + setting, ADMIT_LOCAL} : new String[] {"-D" + setting};
+        start(classPath(Host.MINIMAL, With.STARTER), flags).awaitOutput(HostApplication.READY);
         Path settings = Files.writeString(folder.resolve("nginx.conf"), """
                 daemon off; master_process off; pid nginx.pid; events {}
                 http {
@@ -218,10 +214,7 @@ class StarterIT {
     }
 
     private Program start(Host host, With with) throws IOException {
-        List<String> flags = new ArrayList<>();
-        if (with != With.BUNDLE) { // whose defaults open the console
-            flags.add("-Ddispatch.web.local=true");
-        }
+        List<String> flags = new ArrayList<>(List.of(ADMIT_LOCAL));
         if (host == Host.OWN_HAZELCAST) {
             // Only the application's own Hazelcast must obey hazelcast.jmx
             flags.addAll(List.of("-Dhazelcast.jmx=true", "-Dhost.hazelcast.port=" + (ports + 30)));
@@ -269,8 +262,7 @@ class StarterIT {
     }
 
     private static String classPath(Host host, With with) throws IOException {
-        Stream<Path> own = with == With.BUNDLE ? Stream.of(Host.CLASSES, BUNDLE) : Stream.of(Host.CLASSES);
-        return Stream.concat(own, host.jars(folder, with).stream())
+        return Stream.concat(Stream.of(Host.CLASSES), host.jars(folder, with).stream())
                 .map(Path::toString)
                 .collect(joining(File.pathSeparator));
     }
