@@ -165,8 +165,7 @@ class ReleaseIT {
         assertTutorialTakesATurn(office, snapshots, "dev.dispatch", Maven.VERSION);
     }
 
-    private void assertTutorialTakesATurn(Path office, Path source, String group, String version)
-            throws Exception {
+    private void assertTutorialTakesATurn(Path office, Path source, String group, String version) throws Exception {
         String repository = "<repositories><repository><id>staged</id><url>%s</url></repository></repositories>"
                 .formatted(source.toUri());
         Matcher listing = Pattern.compile("(?s)Save this as `(.*?)`:\\s+```\\w+\\R(.*?)```")

@@ -183,7 +183,8 @@ class StarterIT {
         "true,  1.1, spring.main.cloud-platform=kubernetes",
         "true,  1.0, server.tomcat.remoteip.remote-ip-header=X-Forwarded-For"
     })
-    void consoleRefusesAnonymousRequestsThroughAProxy(boolean admitsLocal, String http, String setting) throws IOException {
+    void consoleRefusesAnonymousRequestsThroughAProxy(boolean admitsLocal, String http, String setting)
+            throws IOException {
         assumeTrue(Files.isExecutable(NGINX), "needs Debian's package nginx-light");
         String[] flags = admitsLocal ? new String[] {"-D" + setting, ADMIT_LOCAL} : new String[] {"-D" + setting};
         start(classPath(Host.MINIMAL, With.STARTER), flags).awaitOutput(HostApplication.READY);
