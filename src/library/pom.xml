@@ -244,7 +244,7 @@
             <version>${p6spy.version}</version>
             <scope>test</scope>
         </dependency>
-        <!-- Released versions open the store with it -->
+        <!-- For stores that Flyway has created, and for the recipe in which it owns the schema -->
         <dependency>
             <groupId>org.flywaydb</groupId>
             <artifactId>flyway-core</artifactId>

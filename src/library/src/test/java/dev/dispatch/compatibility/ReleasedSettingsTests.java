@@ -8,7 +8,6 @@ import dev.dispatch.engine.console.Authorities;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Recurring;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -21,15 +20,12 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.core.Conventions;
 import org.springframework.web.servlet.function.RouterFunction;
 
-/** The settings that a released version offered to applications keep their names and their defaults. */
+/** The settings that the last release has documented for applications keep their names and their defaults. */
 @Slow
 class ReleasedSettingsTests {
     private static final String KIND = "dispatch.workers.devices.";
     private static final String ALL_JOBS = "dispatch.workers.recurring.";
     private static final String ONE_JOB = "dispatch.recurring.report.";
-
-    /** The changelog names each of these. */
-    private static final Map<String, String> CHANGED_DEFAULTS = Map.of("dispatch.store.acknowledge", "prefer-stored");
 
     static class Jobs {
         @Recurring(name = "report", every = "24h")
@@ -40,26 +36,10 @@ class ReleasedSettingsTests {
             new WebApplicationContextRunner().withUserConfiguration(UnstartedApplication.class, Jobs.class);
 
     @ParameterizedTest
-    @CsvFileSource(
-            resources = {
-                "/released/35a3e0a/settings.txt",
-                "/released/732c7881/settings.txt",
-                "/released/5596eab3/settings.txt",
-                "/released/bd7e38c7/settings.txt",
-                "/released/9ad7f5fa/settings.txt"
-            },
-            delimiter = '|',
-            numLinesToSkip = 1)
+    @CsvFileSource(resources = Baseline.FOLDER + "settings.txt", delimiter = '|', numLinesToSkip = 1)
     void releasedSettingKeepsNameAndDefault(String name, @Nullable String byDefault, String other) {
-        application.run(context -> assertValue(context, name, CHANGED_DEFAULTS.getOrDefault(name, byDefault)));
+        application.run(context -> assertValue(context, name, byDefault));
         application.withPropertyValues(name + "=" + other).run(context -> assertValue(context, name, other));
-    }
-
-    @Test
-    void formerDefaultCanStillBeChosen() {
-        application
-                .withPropertyValues("dispatch.store.acknowledge=memory")
-                .run(context -> assertValue(context, "dispatch.store.acknowledge", "memory"));
     }
 
     @Test

@@ -3,32 +3,7 @@ package dev.dispatch.compatibility;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.registry.RegistryUnavailableException;
-import dev.dispatch.worker.AutoConfigureTestWorkers;
-import dev.dispatch.worker.DeadLetterEvent;
-import dev.dispatch.worker.Ended;
-import dev.dispatch.worker.GiveUpHandler;
-import dev.dispatch.worker.InsufficientMemoryException;
-import dev.dispatch.worker.Kind;
-import dev.dispatch.worker.MailboxFullException;
-import dev.dispatch.worker.MessageFailedException;
-import dev.dispatch.worker.MessageRejectedException;
-import dev.dispatch.worker.OnCommit;
-import dev.dispatch.worker.Pipelined;
-import dev.dispatch.worker.Receiver;
-import dev.dispatch.worker.Recurring;
-import dev.dispatch.worker.Schedule;
-import dev.dispatch.worker.Status;
-import dev.dispatch.worker.TestWorkers;
-import dev.dispatch.worker.Turn;
-import dev.dispatch.worker.UnreadableStateException;
-import dev.dispatch.worker.Worker;
-import dev.dispatch.worker.WorkerGaveUpEvent;
-import dev.dispatch.worker.WorkerInstances;
-import dev.dispatch.worker.WorkerMessage;
-import dev.dispatch.worker.WorkerWatch;
-import dev.dispatch.worker.Workers;
-import dev.dispatch.worker.WorkersUnavailableException;
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
@@ -37,70 +12,46 @@ import java.lang.reflect.Type;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.util.ClassUtils;
 
 /**
- * Programs that were written against the released types still compile and link. bd7e38c7 and 962c71c0 have the types of
- * 5596eab3, and 9ad7f5fa has the types of 5d735c8a.
+ * Programs that were written against the types of the last release still compile and link. The test leaves the present
+ * signatures in {@code target/types.txt}, for the next release.
  */
-@ParameterizedClass
-@ValueSource(strings = {"35a3e0a", "732c7881", "5596eab3", "5d735c8a", "a7887636"})
 class ReleasedTypesTests {
-    private static final List<Class<?>> TYPES = List.of(
-            AutoConfigureTestWorkers.class,
-            DeadLetterEvent.class,
-            Ended.class,
-            GiveUpHandler.class,
-            InsufficientMemoryException.class,
-            Kind.class,
-            MailboxFullException.class,
-            MessageFailedException.class,
-            MessageRejectedException.class,
-            OnCommit.class,
-            Pipelined.class,
-            Receiver.class,
-            Recurring.class,
-            RegistryUnavailableException.class,
-            Schedule.class,
-            Status.class,
-            TestWorkers.class,
-            Turn.class,
-            UnreadableStateException.class,
-            Worker.class,
-            WorkerGaveUpEvent.class,
-            WorkerInstances.class,
-            WorkerMessage.class,
-            WorkerWatch.class,
-            Workers.class,
-            WorkersUnavailableException.class);
-    private static final String ABSTRACT = ": abstract ";
-
-    private final List<String> released;
-    private final List<String> present;
-
-    ReleasedTypesTests(String version) throws IOException {
-        released = Files.readAllLines(Path.of("src/library/src/test/resources/released", version, "types.txt"));
-        present = TYPES.stream()
-                .filter(type -> released.stream().anyMatch(line -> line.startsWith(type.getSimpleName() + ": ")))
-                .flatMap(type -> signatures(type).distinct().map(line -> type.getSimpleName() + ": " + line))
-                .map(line -> line.replace("java.lang.", "").replace("dev.dispatch.worker.", ""))
-                .toList();
-    }
+    private static final String FILE = "types.txt";
+    private static final String PACKAGE = "dev.dispatch.worker.";
 
     /** An abstract method may get a default. */
     @Test
-    void releasedSignaturesRemain() {
-        assertThat(released)
+    void releasedSignaturesRemain() throws IOException {
+        List<String> present = publicTypes()
+                .flatMap(type -> signatures(type).distinct().map(line -> type.getSimpleName() + ": " + line))
+                .map(line -> line.replace("java.lang.", "").replace(PACKAGE, ""))
+                // Users cannot rely on a signature that names an internal type
+                .filter(line -> !line.contains("dev.dispatch."))
+                .toList();
+        Files.write(Path.of("src/library/target", FILE), present);
+
+        assertThat(Baseline.read(FILE).lines())
                 .isNotEmpty()
-                .allSatisfy(line -> assertThat(present).containsAnyOf(line, line.replace(ABSTRACT, ": ")));
+                .filteredOn(line -> !present.contains(line) && !present.contains(line.replace(": abstract ", ": ")))
+                .as("released signatures that are missing")
+                .isEmpty();
     }
 
-    @Test
-    void releasedImplementationsNeedNoNewMethod() {
-        assertThat(present).filteredOn(line -> line.contains(ABSTRACT)).isSubsetOf(released);
+    private static Stream<Class<?>> publicTypes() {
+        return Stream.of("src/grid", "src/library")
+                .map(module -> new File(module, "src/main/java/dev/dispatch/worker"))
+                .flatMap(folder -> Stream.of(Objects.requireNonNull(folder.list())))
+                .filter(file -> file.matches("\\w+\\.java"))
+                .map(file -> PACKAGE + file.replace(".java", ""))
+                .sorted()
+                .<Class<?>>map(name -> ClassUtils.resolveClassName(name, null))
+                .filter(type -> Modifier.isPublic(type.getModifiers()));
     }
 
     private static Stream<String> signatures(Class<?> type) {

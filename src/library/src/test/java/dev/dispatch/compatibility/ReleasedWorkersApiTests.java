@@ -19,12 +19,10 @@ import dev.dispatch.worker.Workers;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.StringJoiner;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,16 +43,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Scripts and alerts that were written against a released version keep working: its routes, fields and metrics of
- * workers remain.
+ * Scripts and alerts that were written against the last release keep working: its routes, fields and metrics of workers
+ * remain.
  */
 @Slow
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReleasedWorkersApiTests {
-    /** The oldest comes last, because its requests terminate the workers. */
-    private static final List<String> VERSIONS =
-            List.of("9ad7f5fa", "5d735c8a", "962c71c0", "bd7e38c7", "5596eab3", "732c7881", "35a3e0a");
-
     @RegisterExtension
     final DispatchExtension dispatch = new DispatchExtension();
 
@@ -153,10 +147,13 @@ class ReleasedWorkersApiTests {
                 """);
     }
 
-    /** Each paragraph of the file is a request, followed by what its answer must have. */
+    /**
+     * Each paragraph of the file is a request, followed by what its answer must have. The order matters, because the
+     * later requests change and terminate the workers.
+     */
     @Test
     void releasedRoutesAndFieldsRemain() throws IOException {
-        for (String paragraph : released("api.txt").split("\n\n", -1)) {
+        for (String paragraph : Baseline.read("api.txt").split("\n\n", -1)) {
             List<String> lines = paragraph.lines().map(String::strip).toList();
             assertThat(answer(lines.get(0))).as(lines.get(0)).containsAll(lines.subList(1, lines.size()));
         }
@@ -171,20 +168,7 @@ class ReleasedWorkersApiTests {
                 .lines()
                 .map(line -> line.startsWith("#") ? line : line.substring(0, line.lastIndexOf(' ')));
 
-        assertThat(metrics)
-                .containsAll(released("metrics.txt")
-                        .lines()
-                        .filter(line -> !line.isEmpty())
-                        .toList());
-    }
-
-    /** The files of all versions, with an empty line between them. */
-    private static String released(String file) throws IOException {
-        StringJoiner texts = new StringJoiner("\n");
-        for (String version : VERSIONS) {
-            texts.add(Files.readString(Path.of("src/library/src/test/resources/released", version, file)));
-        }
-        return texts.toString();
+        assertThat(metrics).containsAll(Baseline.read("metrics.txt").lines().toList());
     }
 
     /**
@@ -199,6 +183,9 @@ class ReleasedWorkersApiTests {
         }
         MockHttpServletResponse response = call.exchange().getResponse();
         String head = response.getStatus() + " " + Objects.toString(response.getContentType(), "without a body");
+        if (!head.contains("json")) {
+            return List.of(head);
+        }
         JsonNode body = JsonMapper.shared().readTree(response.getContentAsByteArray());
         return Stream.concat(Stream.of(head), fields("", body)).distinct().toList();
     }

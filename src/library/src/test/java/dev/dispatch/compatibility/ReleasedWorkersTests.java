@@ -43,7 +43,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The stores of workers that released versions wrote, each with what its API answered before the graceful stop. */
+/**
+ * What any version has stored opens whole. Each folder has the stores that its commit wrote, each with what the API
+ * answered before the graceful stop.
+ */
 @Slow
 class ReleasedWorkersTests {
     private static final Path RELEASED = Path.of("src/library/src/test/resources/released");
@@ -61,9 +64,7 @@ class ReleasedWorkersTests {
 
     /** Users have copied the scripts into their migrations, whose tools compare checksums. */
     @ParameterizedTest
-    @CsvFileSource(
-            resources = {"/released/732c7881/scripts.txt", "/released/5596eab3/scripts.txt"},
-            delimiter = ' ')
+    @CsvFileSource(resources = Baseline.FOLDER + "scripts.txt", delimiter = ' ')
     void releasedScriptNeverChanges(String sha256, Path script) throws Exception {
         byte[] text = Files.readString(script).replace("\r\n", "\n").getBytes(UTF_8);
 
@@ -111,34 +112,21 @@ class ReleasedWorkersTests {
     }
 
     @ParameterizedTest
-    @DatabaseSource
-    void storeOf5596eab3OpensWholeWithItsMessagesKeysAndJob(TestDatabase database) throws IOException {
-        assertAccountsOpenWhole(database, "5596eab3/workers", (api, sql) -> {});
-    }
-
-    @Test
-    void storeOfBd7e38c7OpensWholeWithItsMessagesKeysAndJob() throws IOException {
-        assertAccountsOpenWhole(TestDatabase.POSTGRESQL, "bd7e38c7/workers", (api, sql) -> {});
-    }
-
-    @Test
-    void storeOf962c71c0OpensWholeWithItsMessagesKeysAndJob() throws IOException {
-        assertAccountsOpenWhole(TestDatabase.POSTGRESQL, "962c71c0/workers", (api, sql) -> {});
-    }
-
-    @Test
-    void storeOf5d735c8aOpensWholeWithItsMessagesKeysAndJob() throws IOException {
-        assertAccountsOpenWhole(TestDatabase.POSTGRESQL, "5d735c8a/workers", (api, sql) -> {});
-    }
-
-    @Test
-    void storeOf9ad7f5faOpensWholeWithItsMessagesKeysAndJob() throws IOException {
-        assertAccountsOpenWhole(TestDatabase.POSTGRESQL, "9ad7f5fa/workers", (api, sql) -> {});
-    }
-
-    @Test
-    void storeOfA7887636OpensWholeWithItsMessagesKeysAndJob() throws IOException {
-        assertAccountsOpenWhole(TestDatabase.POSTGRESQL, "a7887636/workers", (api, sql) -> {});
+    @DatabaseSource({
+        "POSTGRESQL | 5596eab3",
+        "MYSQL | 5596eab3",
+        "MARIADB | 5596eab3",
+        "H2 | 5596eab3",
+        "SQLITE | 5596eab3",
+        "POSTGRESQL | bd7e38c7",
+        "POSTGRESQL | 962c71c0",
+        "POSTGRESQL | 5d735c8a",
+        "POSTGRESQL | 9ad7f5fa",
+        "POSTGRESQL | a7887636",
+        "POSTGRESQL | fcaee9ec"
+    })
+    void storeOpensWholeWithItsMessagesKeysAndJob(TestDatabase database, String commit) throws IOException {
+        assertAccountsOpenWhole(database, commit + "/workers", (api, sql) -> {});
     }
 
     /** The script has the row that 9ad7f5fa added to its store when a user paused the kind. */
@@ -281,7 +269,7 @@ class ReleasedWorkersTests {
         assertThat(api.get().uri(DEAD_LETTERS)).bodyJson().isLenientlyEqualTo("{content: []}");
     }
 
-    /** Returns the URL of a new database that holds a released store. */
+    /** Returns the URL of a new database that holds the store of a fixture. */
     private String restore(TestDatabase database, String store) throws IOException {
         if (database == TestDatabase.SQLITE) {
             return "jdbc:sqlite:" + Files.copy(RELEASED.resolve(store + ".sqlite.db"), folder.resolve("workers.db"));
@@ -298,7 +286,7 @@ class ReleasedWorkersTests {
         ConfigurableApplicationContext instance = ItemApplication.withConsole(dispatch)
                 .storingIn(pool)
                 .run(
-                        "--dispatch.city=Gotham",
+                        "--dispatch.instance-name=Gotham",
                         "--dispatch.cluster.name=items",
                         "--dispatch.workers.items.keep-ended=36500d");
         checks.accept(instance);
@@ -310,7 +298,7 @@ class ReleasedWorkersTests {
                 .isLenientlyEqualTo(expected);
     }
 
-    /** The released version gave this id to the attempts of the worker Broken. */
+    /** The version that wrote the store gave this id to the attempts of the worker Broken. */
     private static void assertRetryHasId(ConfigurableApplicationContext instance, String id) {
         Workers<?> items = instance.getBean(Workers.class);
         items.resume("Broken");

@@ -1,4 +1,7 @@
-/** What released versions offered or stored keeps working. Their files are in the resources, in {@code released}. */
+/**
+ * What the last release has documented keeps working, and what any version has stored opens. The files are in the
+ * resources, in {@code released}.
+ */
 @NullMarked
 package dev.dispatch.compatibility;
 

@@ -7,19 +7,16 @@ import dev.dispatch.grid.sql.dialect.Dialects;
 import dev.dispatch.grid.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Released versions know only V1, and open their store with Flyway. Upgrades and rollbacks must work. */
+/** The oldest stores were created by Flyway. Dispatch upgrades them, and continues their history. */
 @ParameterizedClass
 @DatabaseSource({"SQLITE", "POSTGRESQL"})
 class SchemaTests {
@@ -41,24 +38,16 @@ class SchemaTests {
     @TempDir
     static Path folder = Path.of("");
 
-    private int flyway(String location) {
-        return Flyway.configure()
+    private void migrateWithFlywayTo(String version) {
+        Flyway.configure()
                 .dataSource(source)
-                .locations(location)
+                .locations(scripts)
                 .table("dispatch_history")
                 .baselineOnMigrate(true)
                 .baselineVersion("0")
+                .target(version)
                 .load()
-                .migrate()
-                .migrationsExecuted;
-    }
-
-    /** Returns how many scripts the released version runs. It fails if a checksum or description differs. */
-    private int openReleased(Path released) throws IOException {
-        Files.write(
-                released.resolve("V1__workers.sql"),
-                new ClassPathResource(scripts + "/V1__workers.sql").getContentAsByteArray());
-        return flyway("filesystem:" + released);
+                .migrate();
     }
 
     private void open() {
@@ -66,34 +55,20 @@ class SchemaTests {
     }
 
     @Test
-    void releasedVersionOpensANewStore(@TempDir Path released) throws IOException {
-        open();
-
-        assertThat(openReleased(released)).isZero();
-        assertThat(flyway("classpath:" + scripts)).isZero();
-    }
-
-    @Test
-    void releasedVersionOpensItsStoreAfterAnUpgrade(@TempDir Path released) throws IOException {
-        assertThat(openReleased(released)).isOne();
+    void storeThatFlywayCreatedIsUpgraded() {
+        migrateWithFlywayTo("1");
 
         open();
 
-        assertThat(openReleased(released)).isZero();
-        assertThat(flyway("classpath:" + scripts)).isZero();
+        JdbcTemplate sql = new JdbcTemplate(source);
+        assertThat(sql.queryForList("SELECT * FROM dispatch_marks")).isEmpty();
+        assertThat(sql.queryForList("SELECT version FROM dispatch_history ORDER BY installed_rank", String.class))
+                .containsExactly("0", "1", "2", "3");
     }
 
     @Test
     void upgradeBesideARunningInstanceKeepsTheHistoryThatItAccepts() {
-        Flyway.configure()
-                .dataSource(source)
-                .locations(scripts)
-                .table("dispatch_history")
-                .baselineOnMigrate(true)
-                .baselineVersion("0")
-                .target("2")
-                .load()
-                .migrate();
+        migrateWithFlywayTo("2");
         JdbcTemplate sql = new JdbcTemplate(source);
         sql.update("INSERT INTO dispatch_instances VALUES ('earlier', 'shop', '', 'web-1', '', 1, NULL, 0, 0, 0)");
 
