@@ -223,12 +223,6 @@
             <artifactId>gson</artifactId>
             <scope>test</scope>
         </dependency>
-        <!-- Released versions open the store with it -->
-        <dependency>
-            <groupId>org.flywaydb</groupId>
-            <artifactId>flyway-core</artifactId>
-            <scope>test</scope>
-        </dependency>
     </dependencies>
 
     <build>
@@ -279,7 +273,7 @@
                         </goals>
                         <configuration>
                             <jvmArguments>${hazelcast.jvm-flags} ${unsafe.jvm-flags} ${short.jvm-flags}</jvmArguments>
-                            <!-- As /actuator/info was released -->
+                            <!-- /actuator/info names the product, and not this module -->
                             <additionalProperties>
                                 <artifact>dispatch</artifact>
                                 <name>Dispatch</name>

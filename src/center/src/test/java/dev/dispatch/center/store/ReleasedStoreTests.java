@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,9 +26,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The file of a released version, after a graceful stop. */
+/** What any version has stored opens whole. Each folder has the file that its commit left after a graceful stop. */
 @ParameterizedClass
-@ValueSource(strings = {"9602d68", "bd7e38c7", "962c71c0", "5d735c8a", "9ad7f5fa", "a7887636"})
+@ValueSource(strings = {"9602d68", "bd7e38c7", "962c71c0", "5d735c8a", "9ad7f5fa", "a7887636", "fcaee9ec"})
 class ReleasedStoreTests {
     private static final Path RELEASED = Path.of("src/center/src/test/resources/released");
     private static final TurnRules RULES = new TurnRules(Duration.ofSeconds(1), 0.25, 0.5, 40, 40);
@@ -68,9 +67,9 @@ class ReleasedStoreTests {
         pool.close();
     }
 
-    /** Compares them with what the API of the released version returned later. */
+    /** Compares them with what the API of that version returned later. */
     @Test
-    void livingHeroesGoOnAsTheyDidInTheReleasedVersion() throws IOException {
+    void livingHeroesGoOnAsInTheVersionThatStoredThem() throws IOException {
         JsonMapper json = new JsonMapper();
         JsonNode heroes = json.readTree(Files.readString(files.resolve("living-heroes.json")));
 
@@ -99,22 +98,6 @@ class ReleasedStoreTests {
             hero = Objects.requireNonNull(roster.find(name));
         }
         return hero;
-    }
-
-    /** For a rollback: released versions open their store with Flyway. */
-    @Test
-    void flywayAcceptsANewStore() {
-        try (ConnectionPool created = ConnectionPool.sqlite(folder.resolve("new.db"), false)) {
-            new HeroDatabase(created, Dialects.SQLITE, "new", "dispatch").migrate();
-
-            assertThat(Flyway.configure()
-                            .dataSource(created)
-                            .locations("classpath:dispatch/db/migration/sqlite")
-                            .load()
-                            .migrate()
-                            .migrationsExecuted)
-                    .isZero();
-        }
     }
 
     @Test

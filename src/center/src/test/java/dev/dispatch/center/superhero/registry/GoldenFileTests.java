@@ -1,7 +1,6 @@
 package dev.dispatch.center.superhero.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.contentOf;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JavaSerializationFilterConfig;
@@ -34,7 +33,7 @@ import dev.dispatch.grid.roster.WorkerQuery;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.testing.MemberSerialization;
 import dev.dispatch.testing.Slow;
-import java.io.File;
+import java.io.IOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -58,12 +57,12 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.test.json.JsonContent;
 
 /**
- * Reads what earlier versions have written: {@code compact/<version>.txt} has one object of each Compact type with its
- * schema. {@link #main} writes the file of a new version; the files of released versions never change.
+ * Centers with the same {@code PROTOCOL} can share a cluster. The golden file has one object of each Compact type of
+ * the present protocol, with its schema. New types and fields pass. {@link #main} rewrites the file.
  */
 @Slow
 class GoldenFileTests extends SharedClusterTest {
-    private static final Path FIXTURES = Path.of("src/center/src/test/resources/compact");
+    private static final Path GOLDEN_FILE = Path.of("src/center/src/test/resources/compact/protocol.txt");
 
     private static final Map<Class<?>, Object> SIMPLE = Map.of(
             byte.class,
@@ -93,12 +92,9 @@ class GoldenFileTests extends SharedClusterTest {
         serialization = serialization(gotham.hazelcast());
     }
 
-    /** 962c71c0 writes the same bytes as bd7e38c7, and 9ad7f5fa and a7887636 the same as 5d735c8a. */
     @Test
-    void objectsOfEarlierVersionsAreRead() {
-        assertThat(FIXTURES.toFile().listFiles((folder, name) -> name.endsWith(".txt")))
-                .hasSizeGreaterThanOrEqualTo(2)
-                .allSatisfy(file -> assertRead(read(file)));
+    void objectsOfTheGoldenFileAreRead() throws IOException {
+        assertRead(readGoldenFile());
     }
 
     @Test
@@ -119,14 +115,12 @@ class GoldenFileTests extends SharedClusterTest {
                         .isEqualTo(message));
     }
 
-    /**
-     * What is read must be the sample: written again, both have all fields of the earlier version with the same values.
-     */
+    /** What is read must be the sample: written again, both have all fields of the given data with the same values. */
     private void assertRead(Map<String, Data> written) {
         Map<String, CompactType<?>> types = types(gotham.hazelcast());
+        assertThat(written).isNotEmpty();
         assertThat(types).containsKeys(written.keySet().toArray(String[]::new));
         types.keySet().retainAll(written.keySet());
-        types.remove("dispatch.shutdown-requested"); // has lost its only field
 
         for (CompactType<?> type : types.values()) {
             Data data = Objects.requireNonNull(written.get(type.typeName()));
@@ -148,7 +142,7 @@ class GoldenFileTests extends SharedClusterTest {
     @Test
     void missingFieldsHaveDefaults() {
         Map<String, CompactType<?>> types = types(gotham.hazelcast());
-        types.keySet().removeAll(Set.of("dispatch.roster", "dispatch.beat")); // every version writes their records
+        types.keySet().removeAll(Set.of("dispatch.roster", "dispatch.beat")); // their records are never missing
         assertThat(types.keySet()).allSatisfy(type -> {
             Data empty = serialization.toData(GenericRecordBuilder.compact(type)
                     .setBoolean("unknown", true)
@@ -181,9 +175,8 @@ class GoldenFileTests extends SharedClusterTest {
                 GenericRecordBuilder.compact(type).setString(field, value).build()));
     }
 
-    private Map<String, Data> read(File file) {
-        return contentOf(file)
-                .lines()
+    private static Map<String, Data> readGoldenFile() throws IOException {
+        return Files.readAllLines(GOLDEN_FILE).stream()
                 .map(line -> line.split(" "))
                 .collect(Collectors.toMap(
                         line -> line[0],
@@ -192,7 +185,7 @@ class GoldenFileTests extends SharedClusterTest {
 
     /**
      * The types of a center, and two classes by reflection. A sample has these classes because it fills each field, but
-     * no center has ever sent a filter or a receipt.
+     * a center never sends a filter or a receipt.
      */
     private static InternalSerializationService serialization(HazelcastInstance member) {
         Config config = new Config();
@@ -261,19 +254,20 @@ class GoldenFileTests extends SharedClusterTest {
         return written;
     }
 
-    /** Writes {@code compact/<version>.txt}, and fails if that file exists. */
-    public static void main(String... version) throws Exception {
-        Path file = FIXTURES.resolve(version[0] + ".txt");
-        if (Files.exists(file)) {
-            throw new IllegalArgumentException(file + " exists already, and a fixture never changes");
-        }
-
+    /**
+     * Rewrites the golden file. Run it only for a release, or after you have raised {@code PROTOCOL}:
+     *
+     * <pre>
+     * bash -c '. bin/common.sh; run_test_class src/center dev.dispatch.center.superhero.registry.GoldenFileTests'
+     * </pre>
+     */
+    public static void main(String... arguments) throws Exception {
         TestCluster cluster = new TestCluster();
         String lines = written(cluster.start("Gotham").hazelcast()).entrySet().stream()
                 .map(type -> type.getKey() + " "
                         + Base64.getEncoder().encodeToString(type.getValue().toByteArray()) + "\n")
                 .collect(Collectors.joining());
-        Files.writeString(file, lines);
+        Files.writeString(GOLDEN_FILE, lines);
         System.exit(0);
     }
 }

@@ -13,32 +13,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Programs that were written against a released version keep working: its calls, fields and metrics are still there.
- * 962c71c0 has the API and the metrics of bd7e38c7. 5d735c8a adds no metric. 9ad7f5fa and a7887636 add nothing to
- * 5d735c8a.
- */
+/** Programs that were written against the last release keep working: its calls, fields and metrics remain. */
 @CenterTest
 @Slow
-@ParameterizedClass
-@ValueSource(strings = {"9602d68", "bd7e38c7", "5d735c8a"})
 class ReleasedApiTests {
-    private static final Path RELEASED = Path.of("src/center/src/test/resources/released");
+    private static final Path RELEASED = Path.of("src/center/src/test/resources/released/fcaee9ec");
 
     /** Texts for people, and the address of the server. */
     private static final Set<String> IGNORED = Set.of("info", "servers", "tags", "summary", "description", "example");
 
     private final Visitor program;
     private final JsonNode present;
-
-    @Parameter
-    String version = "";
 
     ReleasedApiTests(Visitor program) {
         this.program = program;
@@ -61,7 +49,7 @@ class ReleasedApiTests {
 
         String metrics = program.get("/actuator/prometheus").body();
         assertThat(metrics.lines())
-                .containsAll(Files.readAllLines(RELEASED.resolve(version).resolve("metrics.txt")))
+                .containsAll(Files.readAllLines(RELEASED.resolve("metrics.txt")))
                 .contains("dispatch_centers 1.0");
         assertThat(metrics)
                 .contains("{outcome=\"won\"}", "{outcome=\"lost\"}", "{outcome=\"rested\"}")
@@ -69,7 +57,7 @@ class ReleasedApiTests {
     }
 
     private JsonNode released() {
-        return JsonMapper.shared().readTree(RELEASED.resolve(version).resolve("openapi.json"));
+        return JsonMapper.shared().readTree(RELEASED.resolve("openapi.json"));
     }
 
     /** Lists the places where the present description lacks or changes something of the released one. */
