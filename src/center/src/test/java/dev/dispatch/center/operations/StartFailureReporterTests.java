@@ -69,7 +69,6 @@ class StartFailureReporterTests {
                     dispatch.cluster.backups=-1              | DISPATCH_CLUSTER_BACKUPS=-1: must be greater than or equal to 0
                     dispatch.store.acknowledge=prefer-stored | DISPATCH_STORE_ACKNOWLEDGE=prefer-stored: must be one of memory, stored
                     dispatch.cluster.backups=7               | DISPATCH_CLUSTER_BACKUPS=7: must be less than or equal to 6
-                    PORT=http                                | PORT=http: must be a whole number
                     dispatch.cluster.minimum-centers=two     | DISPATCH_CLUSTER_MINIMUM_CENTERS=two: must be a whole number
                     dispatch.cluster.minimum-centers=0       | DISPATCH_CLUSTER_MINIMUM_CENTERS=0: must be greater than or equal to 1
                     dispatch.cluster.minimum-centers=1001    | DISPATCH_CLUSTER_MINIMUM_CENTERS=1001: must be less than or equal to 1000

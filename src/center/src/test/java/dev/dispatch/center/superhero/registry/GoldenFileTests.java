@@ -110,7 +110,7 @@ class GoldenFileTests extends SharedClusterTest {
                         WorkerLookupResult.UNKNOWN,
                         WorkerSelection.matching("a"),
                         new UnsavedChanges(1, 2, 3, false, false, List.of())))
-                .as("with nulls, and without filter or receipts")
+                .as("with nulls, and without a filter")
                 .allSatisfy(message -> assertThat(ofMember.<Object>toObject(ofMember.toData(message)))
                         .isEqualTo(message));
     }
@@ -183,15 +183,12 @@ class GoldenFileTests extends SharedClusterTest {
                         line -> new HeapData(Base64.getDecoder().decode(line[1]))));
     }
 
-    /**
-     * The types of a center, and two classes by reflection. A sample has these classes because it fills each field, but
-     * a center never sends a filter or a receipt.
-     */
+    /** The types of a center, and the filter by reflection. A sample fills each field, but a center sends no filter. */
     private static InternalSerializationService serialization(HazelcastInstance member) {
         Config config = new Config();
         CompactType.register(config, List.copyOf(types(member).values()));
         var onlyInSamples = new JavaSerializationFilterConfig();
-        onlyInSamples.getWhitelist().addClasses(WorkerQuery.Filter.class.getName(), OutboxReceipt.class.getName());
+        onlyInSamples.getWhitelist().addClasses(WorkerQuery.Filter.class.getName());
         config.getSerializationConfig().getCompactSerializationConfig().setZeroConfigFilter(onlyInSamples);
         return MemberSerialization.service(config);
     }

@@ -13,13 +13,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the {@link WireFormat} with each {@code released/<commit>/wire.txt}, so that the versions can share a
- * cluster. New facts pass. The test leaves the file of this version in {@code target}, for the next release. The files
- * of released versions never change.
+ * Compares the {@link WireFormat} with {@code wire.txt}, so that versions with the same {@code PROTOCOL} can share a
+ * cluster. New facts pass. The test leaves the file of this version in {@code target}. Copy that file at a release, and
+ * after you have raised {@code PROTOCOL}.
  */
-class ReleasedWireTests {
-    private static final Path RELEASED = Path.of("src/library/src/test/resources/released");
-    private static final String FILE = "wire.txt";
+class WireFormatTests {
+    private static final Path EXPECTED = Path.of("src/library/src/test/resources/wire.txt");
+    private static final Path WRITTEN = Path.of("src/library/target/wire.txt");
     private static final String SEPARATOR = " = ";
 
     /** Why the facts of each category must stay. */
@@ -39,23 +39,19 @@ class ReleasedWireTests {
             "hazelcast", "Two minor versions of Hazelcast cannot share a cluster.");
 
     @Test
-    void wireFormatOfEachReleaseRemains() throws IOException {
+    void wireFormatOfThisProtocolRemains() throws IOException {
         Map<String, String> present = new WireFormat().facts();
         write(present);
 
         List<String> breaks = new ArrayList<>();
-        for (Path file : files()) {
-            for (String line : Files.readAllLines(file)) {
-                String key = line.split(SEPARATOR, 2)[0];
-                String value = present.get(key);
-                if (value == null || !line(key, value).equals(line)) {
-                    breaks.add("%s has '%s', but now it is %s. %s"
-                            .formatted(
-                                    RELEASED.relativize(file),
-                                    line,
-                                    value == null ? "missing" : "'" + value + "'",
-                                    REASONS.get(key.split(" ", 2)[0])));
-                }
+        List<String> lines = Files.readAllLines(EXPECTED);
+        assertThat(lines).isNotEmpty();
+        for (String line : lines) {
+            String key = line.split(SEPARATOR, 2)[0];
+            String value = present.get(key);
+            if (value == null || !line(key, value).equals(line)) {
+                breaks.add("wire.txt has '%s', but now it is %s. %s"
+                        .formatted(line, value == null ? "missing" : "'" + value + "'", REASONS.get(key.split(" ", 2)[0])));
             }
         }
 
@@ -66,17 +62,6 @@ class ReleasedWireTests {
                 .isEmpty();
     }
 
-    private static List<Path> files() throws IOException {
-        try (Stream<Path> versions = Files.list(RELEASED)) {
-            List<Path> files = versions.map(version -> version.resolve(FILE))
-                    .filter(Files::exists)
-                    .sorted()
-                    .toList();
-            assertThat(files).as("the files named " + FILE).isNotEmpty();
-            return files;
-        }
-    }
-
     private static String line(String key, String value) {
         return value.isEmpty() ? key : key + SEPARATOR + value;
     }
@@ -84,6 +69,6 @@ class ReleasedWireTests {
     private static void write(Map<String, String> facts) throws IOException {
         StringBuilder lines = new StringBuilder();
         facts.forEach((key, value) -> lines.append(line(key, value)).append('\n'));
-        Files.writeString(Path.of("src/library/target", FILE), lines);
+        Files.writeString(WRITTEN, lines);
     }
 }
