@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,7 +50,10 @@ class WireFormatTests {
             String value = present.get(key);
             if (value == null || !line(key, value).equals(line)) {
                 breaks.add("wire.txt has '%s', but now it is %s. %s"
-                        .formatted(line, value == null ? "missing" : "'" + value + "'", REASONS.get(key.split(" ", 2)[0])));
+                        .formatted(
+                                line,
+                                value == null ? "missing" : "'" + value + "'",
+                                REASONS.get(key.split(" ", 2)[0])));
             }
         }
 

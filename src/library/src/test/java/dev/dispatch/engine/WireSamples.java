@@ -38,7 +38,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Samples of the hand-written formats, which no schema describes. The input of a sample in {@code wire.txt} must not change. */
+/**
+ * Samples of the hand-written formats, which no schema describes. The input of a sample in {@code wire.txt} must not
+ * change.
+ */
 final class WireSamples {
     static final List<KindDirectory.Description> KINDS = List.of(
             new KindDirectory.Description("first", 1, 2, 3, true),

@@ -23,7 +23,6 @@ import dev.dispatch.center.superhero.roster.UnsavedChanges;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.member.CompactType;
 import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterSnapshot;
