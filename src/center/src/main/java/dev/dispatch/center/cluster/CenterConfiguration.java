@@ -25,9 +25,9 @@ import org.springframework.context.annotation.Configuration;
 
 /** Turns an instance of the engine into a dispatch center. */
 @Configuration(proxyBeanMethods = false)
-class CenterConfiguration {
+public class CenterConfiguration {
     /** Incremented by a version whose centers cannot share a cluster with older ones. */
-    private static final int PROTOCOL = 3;
+    public static final int PROTOCOL = 4;
 
     private static final int FIRST_PORT = 4900;
 

@@ -29,13 +29,13 @@ class SharedSettingsTests extends SharedClusterTest {
         assertThat(gotham.centers().all()).hasSize(3);
     }
 
-    /** Earlier centers compare them by these names. */
+    /** Centers of all versions compare them by these names. */
     @Test
     void rulesOfHeroesAreAttributesOfTheMember() {
         CenterProperties.Hero hero = gotham.bean(CenterProperties.class).hero();
 
         assertThat(gotham.hazelcast().getCluster().getLocalMember().getAttributes())
-                .containsEntry("The protocol of this version", "3")
+                .containsEntry("The protocol of this version", "4")
                 .containsEntry(
                         "DISPATCH_HERO_TURN_INTERVAL", hero.turnInterval().toMillis() + "ms")
                 .containsEntry("DISPATCH_HERO_REST_PROBABILITY", "" + hero.restProbability())
@@ -58,7 +58,7 @@ class SharedSettingsTests extends SharedClusterTest {
         ReflectionTestUtils.setField(
                 youngest.hazelcast().getCluster().getLocalMember(),
                 "attributes",
-                new ConcurrentHashMap<>(Map.of("DISPATCH_CLUSTER_BACKUPS", "3")));
+                new ConcurrentHashMap<>(Map.of("The protocol of this version", "4", "DISPATCH_CLUSTER_BACKUPS", "3")));
         ReflectionTestUtils.invokeMethod(membership, "renewClaim");
         youngest.crash();
 

@@ -8,6 +8,7 @@ import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.map.IMap;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.grid.member.MemberConfig;
+import dev.dispatch.grid.member.MemberStarter;
 import dev.dispatch.grid.member.internals.MemberPromotion;
 import dev.dispatch.grid.member.internals.MemberReset;
 import dev.dispatch.grid.member.network.Retry;
@@ -39,11 +40,7 @@ public record NameClaims(
         HazelcastInstance hazelcast, PasswordKey key, DispatchProperties properties, List<String> cities) {
     static final String MAP = "cities";
 
-    /**
-     * The map from a member's id to the version of its Hazelcast view at the time of its claim. The version is no field
-     * of {@link Claim}, because an older release would drop that field, and its compare-and-set would then never
-     * succeed.
-     */
+    /** The map from a member's id to the version of its Hazelcast view at the time of its claim. */
     static final String VERSIONS = "claim-versions";
 
     private static final String SEAL = "seal";
@@ -60,19 +57,11 @@ public record NameClaims(
      */
     public record Claim(UUID member, String where, String seal) {}
 
-    /**
-     * Creates this instance with a name, and checks its settings. An instance of an older version that starts at the
-     * same time may take over its claim. Unless the name is configured, this one then claims the next.
-     */
+    /** Creates this instance with a name, and checks its settings. */
     LocalInstance admit(Function<String, LocalInstance> instance) {
-        while (true) {
-            LocalInstance self = instance.apply(takingOver(this::claim));
-            Claim holder = this.<@Nullable Claim>takingOver(() -> tryRenew(self));
-            if (holder == null || properties.instanceName() != null) {
-                requireFree(self.name(), holder);
-                return self;
-            }
-        }
+        LocalInstance self = instance.apply(takingOver(this::claim));
+        renewAtStart(self);
+        return self;
     }
 
     /** Like {@link #renew}, for a starting instance, which takes over if all data members are lost. */
@@ -84,7 +73,7 @@ public record NameClaims(
     }
 
     /** Runs a step of the start, and retries the step if the last data member is lost meanwhile. */
-    private <T extends @Nullable Object> T takingOver(Supplier<T> step) {
+    private <T> T takingOver(Supplier<T> step) {
         while (true) {
             ProcessShutdown.refuseStartIfInProgress();
             // Lite members hold no claims; in a cluster without data members, the promotion disturbs no other instance
@@ -157,6 +146,7 @@ public record NameClaims(
      * login at one instance is valid at all of them.
      */
     private void requireSameSettings() {
+        MemberStarter.requireSameProtocol(hazelcast);
         Map<UUID, Claim> claims = isPostponed()
                 ? Map.of()
                 : claims().values().stream().collect(Collectors.toMap(Claim::member, claim -> claim));
@@ -274,7 +264,8 @@ public record NameClaims(
      * only if this instance's view is at least as new as the view in which it claimed.
      */
     private boolean mayLive(Claim claim) {
-        int theirs = Objects.requireNonNullElse(versions().get(claim.member()), 0); // older instances write none
+        // The version is missing if another instance has just deleted it, or a merge has discarded it
+        int theirs = Objects.requireNonNullElse(versions().get(claim.member()), 0);
         return memberListVersion(hazelcast) < theirs
                 || member(claim).isPresent(); // in this order, as the list can change
     }

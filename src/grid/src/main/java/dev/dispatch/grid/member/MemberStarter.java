@@ -1,5 +1,6 @@
 package dev.dispatch.grid.member;
 
+import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.ListenerConfig;
 import com.hazelcast.core.HazelcastInstance;
@@ -60,6 +61,13 @@ public final class MemberStarter {
             }
         }));
         HazelcastInstance hazelcast = join(config, tls, directory, JOIN_TIMEOUT);
+        try {
+            // Before the first operation, which another protocol may not understand
+            requireSameProtocol(hazelcast);
+        } catch (StartRefusedException e) {
+            hazelcast.shutdown();
+            throw e;
+        }
         if (properties.cluster().discovery() == DispatchProperties.Discovery.DATABASE) {
             PortCheck.require(hazelcast);
         }
@@ -71,6 +79,28 @@ public final class MemberStarter {
             ProcessShutdown.refuseStartIfInProgress();
         }
         return hazelcast;
+    }
+
+    /**
+     * Checks that the members which have joined before this one have its protocol.
+     *
+     * @throws StartRefusedException if one of them has another protocol
+     */
+    public static void requireSameProtocol(HazelcastInstance hazelcast) {
+        Member self = hazelcast.getCluster().getLocalMember();
+        for (Member member : hazelcast.getCluster().getMembers()) { // The oldest first
+            if (member.localMember()) {
+                return;
+            }
+            if (!MemberConfig.haveSameProtocol(member, self)) {
+                throw new StartRefusedException(Terms.of(
+                                "The instance at %s runs a version of Dispatch with another protocol (%s, not %s); stop all instances of that version first (on Kubernetes, scale to 0)")
+                        .formatted(
+                                member.getAddress(),
+                                member.getAttribute(MemberConfig.PROTOCOL_VERSION),
+                                self.getAttribute(MemberConfig.PROTOCOL_VERSION)));
+            }
+        }
     }
 
     /**
@@ -94,7 +124,7 @@ public final class MemberStarter {
                 }
                 if (context.isIncompatible()) {
                     throw new StartRefusedException(Terms.of(
-                                    "Cluster %s runs a version of Dispatch that this one cannot join; stop all its instances first (on Kubernetes, scale to 0), or set another dispatch.cluster.name")
+                                    "Cluster %s belongs to another program, and applications and dispatch centers cannot join each other; set another dispatch.cluster.name")
                             .formatted(config.getClusterName()));
                 }
                 if (!context.isRefused()) {

@@ -48,22 +48,17 @@ class NameClaimsTests {
         assertThat(claims(newcomer).all()).containsOnlyKeys("Gotham");
     }
 
+    /** A member that merges or rejoins has not passed the check of its start. */
     @Test
-    void instanceWhoseClaimIsTakenOverDuringItsStartGetsTheNextCity() {
-        HazelcastInstance member = factory.newHazelcastInstance(config());
-        Claim other = claimOfNewMember();
-        NameClaims claims = claims(member);
+    void renewalIsRefusedAmongMembersOfAnotherProtocol() {
+        HazelcastInstance other = startWith(MemberConfig.PROTOCOL_VERSION, "1");
+        HazelcastInstance member = startWith(MemberConfig.PROTOCOL_VERSION, "2");
+        LocalInstance self = new LocalInstance(member, InstantSource.system(), "Gotham", status -> {});
 
-        LocalInstance self = claims.admit(city -> {
-            member.getMap(NameClaims.MAP).set("Gotham", other);
-            return mock(call -> switch (call.getMethod().getName()) {
-                case "name" -> city;
-                case "id" -> member.getCluster().getLocalMember().getUuid();
-                default -> "";
-            });
-        });
-
-        assertThat(self.name()).isEqualTo("Metropolis");
+        assertThatThrownBy(() -> claims(member).renew(self))
+                .hasMessageContainingAll(
+                        other.getCluster().getLocalMember().getAddress().toString(), "another protocol (1, not 2)");
+        assertThat(claims(other).all()).isEmpty();
     }
 
     /** Hazelcast ignores a list of members that overtakes the end of a member's own join. */
@@ -125,7 +120,7 @@ class NameClaimsTests {
                 "shop-7d9f:" + member.getCluster().getLocalMember().getAddress().getPort();
 
         assertThat(claims(member).claim()).isEqualTo(name);
-        assertThat(claims(member, "dispatch.city=blue").claim()).isEqualTo("blue");
+        assertThat(claims(member, "dispatch.instance-name=blue").claim()).isEqualTo("blue");
 
         member.getMap(NameClaims.MAP).set(name, other);
         assertThat(claims(member).claim())
@@ -149,8 +144,12 @@ class NameClaimsTests {
     }
 
     private HazelcastInstance startPod(String host) {
+        return startWith(MemberConfig.HOST, host);
+    }
+
+    private HazelcastInstance startWith(String attribute, String value) {
         Config config = config();
-        config.getMemberAttributeConfig().setAttribute(MemberConfig.HOST, host);
+        config.getMemberAttributeConfig().setAttribute(attribute, value);
         return factory.newHazelcastInstance(config);
     }
 

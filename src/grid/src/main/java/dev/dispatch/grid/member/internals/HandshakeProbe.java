@@ -206,8 +206,8 @@ record HandshakeProbe(Node node, @Nullable MemberTls tls) {
     }
 
     /**
-     * Asks a member without TLS for its master, as a joining member does: released versions understand nothing else.
-     * Reads only the type of the answer, and deserializes nothing.
+     * Asks a member without TLS for its master, as a joining member does, because Hazelcast answers nothing else. Reads
+     * only the type of the answer, and deserializes nothing.
      */
     private boolean isOfThisCluster(Socket socket, Address address) throws IOException {
         Address own = node.getThisAddress();
@@ -235,9 +235,7 @@ record HandshakeProbe(Node node, @Nullable MemberTls tls) {
         answer.skipNBytes(11 + HeapData.DATA_OFFSET + 1);
         int factory = answer.readInt();
         int type = answer.readInt();
-        return factory == ClusterDataSerializerHook.F_ID
-                && (type == ClusterDataSerializerHook.MASTER_RESPONSE
-                        || type == ClusterDataSerializerHook.CONFIG_MISMATCH);
+        return factory == ClusterDataSerializerHook.F_ID && type == ClusterDataSerializerHook.MASTER_RESPONSE;
     }
 
     private void send(Socket socket, Packet.Type type, Object message) throws IOException {

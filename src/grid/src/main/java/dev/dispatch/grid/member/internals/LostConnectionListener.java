@@ -17,9 +17,8 @@ import java.util.function.Predicate;
  * oldest member takes its place.
  *
  * <p>Hazelcast 5.7 ignores failed connection attempts that were made to transmit a packet, and makes one attempt at a
- * time. On a busy cluster, a host whose address had vanished was therefore suspected either after 0.1 s or, by the
- * heartbeat timeout, after 5.8 s. {@code hazelcast.connection.monitor.max.faults=0} would also suspect a live member
- * whose connection breaks.
+ * time. On a busy cluster, it can therefore miss a host whose address has vanished, until the heartbeat timeout.
+ * {@code hazelcast.connection.monitor.max.faults=0} would also suspect a live member whose connection breaks.
  */
 record LostConnectionListener(Node node, Predicate<Address> probe) implements ConnectionListener<ServerConnection> {
     private static final int ATTEMPTS = 2;

@@ -57,7 +57,7 @@ public final class MemberNodeContext extends DefaultNodeContext {
         return refused;
     }
 
-    /** Whether the start has failed because one side has a relocated Hazelcast, and the other has not. */
+    /** Whether the start has failed because an application has met a center: only the starter relocates Hazelcast. */
     public boolean isIncompatible() {
         return incompatible;
     }

@@ -194,14 +194,15 @@ class MemberLossTests {
         joined.getLifecycleService().terminate();
     }
 
+    /** To a center, the relocated Hazelcast of an application looks like one with another count of partitions. */
     @Test
-    void memberDoesNotAskAgainIfItIsIncompatible() {
+    void memberDoesNotAskAgainIfTheClusterBelongsToAnotherProgram() {
         members.start();
         Config mismatch = members.config(Map.of()).setProperty("hazelcast.partition.count", "7");
 
         assertThatExceptionOfType(StartRefusedException.class)
                 .isThrownBy(() -> LoopbackMembers.join(mismatch, Duration.ofHours(1)))
-                .withMessageContaining("cannot join");
+                .withMessageContaining("belongs to another program");
     }
 
     private HazelcastInstance start(int heartbeatSeconds, int patienceSeconds) {

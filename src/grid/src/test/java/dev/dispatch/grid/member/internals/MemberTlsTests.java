@@ -76,12 +76,9 @@ class MemberTlsTests {
         assertThat(running.getCluster().getMembers()).hasSize(2);
     }
 
-    /** A released application has another Hazelcast, and answers like a member with another count of partitions. */
-    @ParameterizedTest
-    @ValueSource(strings = {"53", "7"})
-    void memberWithTlsIsRefusedByClusterWithout(String partitions) {
-        HazelcastInstance running =
-                members.start(members.config(Map.of()).setProperty("hazelcast.partition.count", partitions));
+    @Test
+    void memberWithTlsIsRefusedByClusterWithout() {
+        HazelcastInstance running = start(null);
 
         assertRefused(KEY, "dispatch.cluster.tls is true, but false at the instance at [127.0.0.1]:%d;");
 
