@@ -56,8 +56,8 @@ record DenialMessages(boolean usesDatabaseDiscovery) {
                     : "it waits for %s, and takes over if there is no heartbeat for %d s"
                             .formatted(names, HeartbeatTimes.DEAD_AFTER.toSeconds());
         }
-        if (!hasActed && side.missing().stream().allMatch(side.snapshot()::hasOlderVersion)) {
-            return "an older version of Dispatch uses this store at %s. Stop all instances of that version"
+        if (side.missing().stream().allMatch(side.snapshot()::hasOtherProtocol)) {
+            return "a version of Dispatch with another protocol uses this store at %s. Stop all instances of that version first"
                     .formatted(names);
         }
         String remedy = hasActed

@@ -72,7 +72,7 @@ final class HazelcastMember implements LocalMember {
             return last.peers();
         }
         Map<UUID, Peer> peers = new LinkedHashMap<>();
-        // A version with another protocol can join by a stored address. It must never be listed, because it would get
+        // A version with another protocol joins before it finds that out. It must never be listed, because it would get
         // rosters
         members.stream()
                 .filter(member -> MemberConfig.haveSameProtocol(member, cluster.getLocalMember()))

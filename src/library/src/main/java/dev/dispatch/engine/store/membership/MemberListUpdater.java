@@ -151,14 +151,11 @@ public final class MemberListUpdater {
                 .anyMatch(process -> !read.reportOf(process).isEmpty());
     }
 
-    /**
-     * Reports these members. An empty report withdraws an earlier one. Even an instance with nothing to report writes a
-     * row, because the others take an instance without one for an older version.
-     */
+    /** Reports these members. An empty report withdraws an earlier one. */
     private void report(MembershipSnapshot read, Map<UUID, Peer> members) {
         permits.expect(members);
         Set<UUID> processes = ClusterSide.processes(members);
-        if (!read.reportOf(self).equals(processes) || !read.reports().containsKey(self)) {
+        if (!read.reportOf(self).equals(processes)) {
             heartbeat.table.report(self, new MemberList(read.list().epoch(), processes));
             changedAt = nanoTime.getAsLong();
         }
@@ -200,7 +197,7 @@ public final class MemberListUpdater {
      * each other.
      */
     private static boolean mayAnswer(MembershipSnapshot snapshot, UUID process) {
-        return snapshot.wasSeenAlive(process) && !snapshot.hasOlderVersion(process);
+        return snapshot.wasSeenAlive(process) && !snapshot.hasOtherProtocol(process);
     }
 
     private void rejoin(MembershipSnapshot snapshot) {

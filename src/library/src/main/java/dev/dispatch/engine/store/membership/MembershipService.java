@@ -83,7 +83,7 @@ public final class MembershipService implements InstanceDirectory {
      */
     public MembershipService(
             InstanceTable table, DispatchProperties properties, Set<String> kinds, TaskFailures failures) {
-        ErrorHandler handler = failures.of("quorum"); // the released tag of a metric
+        ErrorHandler handler = failures.of("quorum"); // dashboards may use this tag
         settings = properties.cluster();
         heartbeat = Heartbeat.inThisProcess(settings.name(), kinds, table);
         long retryMillis = HeartbeatTimes.INTERVAL.toMillis();

@@ -55,9 +55,10 @@ record MembershipSnapshot(
         return report.epoch() == list.epoch() ? report.processes() : Set.of();
     }
 
-    /** Whether a listed process has a version of Dispatch that reports no views. */
-    boolean hasOlderVersion(UUID process) {
-        return rows.containsKey(process) && !reports.containsKey(process);
+    /** Whether the row of a process shows that it cannot share a cluster with this one. */
+    boolean hasOtherProtocol(UUID process) {
+        InstanceRow row = rows.get(process);
+        return row != null && row.hasOtherProtocol();
     }
 
     /** The listed processes that may be alive, and are not among these. */

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store.tables;
 
+import dev.dispatch.grid.member.MemberConfig;
 import dev.dispatch.grid.member.network.MemberAddresses;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.StatementPipeline;
@@ -31,8 +32,13 @@ public class InstanceTable {
 
     private static final Pattern SERVERS = Pattern.compile("//(?:[^/?;]*@)?([^/?;]+)");
 
-    /** Begins the column {@code kinds} of a stopping instance. Versions that do not know it skip empty lines. */
+    /** Begins the column {@code kinds} of a stopping instance. */
     private static final String STOPPING = "\n\n";
+
+    /** Begins the last line of the column {@code kinds}, which has the protocol. No kind has a space in its name. */
+    private static final String PROTOCOL = "protocol ";
+
+    private static final String OWN_PROTOCOL = "\n" + PROTOCOL + MemberConfig.PROTOCOL;
 
     /**
      * The row of a cluster.
@@ -61,9 +67,15 @@ public class InstanceTable {
      * @param address null until it listens
      * @param seenAt rises with each heartbeat
      * @param isStopping whether it has begun a graceful stop
+     * @param hasOtherProtocol whether its version of Dispatch cannot share a cluster with this one
      */
     public record InstanceRow(
-            Identity identity, @Nullable InetSocketAddress address, long startedAt, long seenAt, boolean isStopping) {
+            Identity identity,
+            @Nullable InetSocketAddress address,
+            long startedAt,
+            long seenAt,
+            boolean isStopping,
+            boolean hasOtherProtocol) {
         public UUID process() {
             return identity.process();
         }
@@ -123,7 +135,7 @@ public class InstanceTable {
                             .formatted(now()),
                     self.process().toString(),
                     self.cluster(),
-                    "\n" + String.join("\n", self.kinds()),
+                    kindsColumn(self),
                     self.host(),
                     self.pidNamespace(),
                     self.pid(),
@@ -137,8 +149,12 @@ public class InstanceTable {
     public void recordStop(Identity self) {
         var unused = query(jdbc -> jdbc.update(
                 "UPDATE dispatch_instances SET kinds = ? WHERE process = ?",
-                STOPPING + String.join("\n", self.kinds()),
+                STOPPING + kindsColumn(self),
                 self.process().toString()));
+    }
+
+    private static String kindsColumn(Identity self) {
+        return self.kinds().stream().map(kind -> "\n" + kind).collect(Collectors.joining()) + OWN_PROTOCOL;
     }
 
     /** Reads all three tables, on PostgreSQL in one round trip. */
@@ -169,10 +185,13 @@ public class InstanceTable {
     }
 
     private static InstanceRow readInstance(ResultSet row) throws SQLException {
+        String kinds = row.getString("kinds");
         Identity identity = new Identity(
                 UUID.fromString(row.getString("process")),
                 row.getString("cluster_name"),
-                row.getString("kinds").lines().filter(kind -> !kind.isEmpty()).collect(Collectors.toSet()),
+                kinds.lines()
+                        .filter(line -> !line.isEmpty() && !line.startsWith(PROTOCOL))
+                        .collect(Collectors.toSet()),
                 row.getString("host"),
                 Objects.requireNonNullElse(row.getString("pid_namespace"), ""),
                 row.getLong("pid"));
@@ -182,7 +201,8 @@ public class InstanceTable {
                 address == null ? null : new InetSocketAddress(address, row.getInt("port")),
                 row.getLong("started_at"),
                 row.getLong("seen_at"),
-                row.getString("kinds").startsWith(STOPPING));
+                kinds.startsWith(STOPPING),
+                !kinds.endsWith(OWN_PROTOCOL));
     }
 
     /** Deletes the row of an instance, unless it has a heartbeat after this time. */
@@ -207,10 +227,7 @@ public class InstanceTable {
                 "UPDATE dispatch_cluster SET secret = ? WHERE name = ? AND secret IS NULL", secret, cluster));
     }
 
-    /**
-     * Replaces the member list of a cluster if it still has this epoch. The list is in the column {@code voters}, which
-     * older versions read too. So older instances wait while this version runs.
-     */
+    /** Replaces the member list of a cluster if it still has this epoch. The list is in the column {@code voters}. */
     public void compareAndSet(String cluster, long epoch, MemberList next) {
         var unused = query(jdbc -> jdbc.update(
                 "UPDATE dispatch_cluster SET epoch = ?, voters = ? WHERE name = ? AND epoch = ?",

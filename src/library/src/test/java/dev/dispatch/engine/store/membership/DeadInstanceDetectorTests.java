@@ -25,7 +25,7 @@ class DeadInstanceDetectorTests {
     private static InstanceRow row(String host, long pid, String address, int startedAt, int seenAt) {
         Identity identity = new Identity(new UUID(host.hashCode(), startedAt), "cluster", Set.of(), host, "", pid);
         return new InstanceRow(
-                identity, new InetSocketAddress(address, 5701), startedAt * 1_000L, seenAt * 1_000L, false);
+                identity, new InetSocketAddress(address, 5701), startedAt * 1_000L, seenAt * 1_000L, false, false);
     }
 
     /** Asks an instance at the host "here", which has started after 10 s. */

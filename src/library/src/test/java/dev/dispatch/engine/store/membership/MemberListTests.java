@@ -288,16 +288,17 @@ class MemberListTests {
         assertThat(d.acts()).as("a new instance after a crash of all").isTrue();
     }
 
-    @Test
-    void instanceWaitsForAnOlderVersionAndSaysSo() {
+    @ParameterizedTest
+    @ValueSource(strings = {"\nitems", "\nitems\nprotocol 1"})
+    void instanceWaitsForAnotherProtocolAndSaysSo(String kinds) {
         all.forEach(node -> node.isFrozen = true);
-        cluster.sql.execute("DELETE FROM dispatch_views");
+        cluster.sql.update("UPDATE dispatch_instances SET kinds = ?", kinds);
         Node d = cluster.start();
         for (int second = 0; second < 20; second++) {
             cluster.table.beat(a.heartbeat.self, null);
             cluster.run(1_000);
         }
-        assertThat(d.permit().reason()).contains("an older version of Dispatch uses this store at host-0.");
+        assertThat(d.permit().reason()).contains("another protocol uses this store at host-0.");
         assertThat(d.rejoins).isZero();
     }
 

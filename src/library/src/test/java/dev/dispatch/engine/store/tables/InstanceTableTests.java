@@ -34,6 +34,7 @@ class InstanceTableTests {
         assertThat(table.read().instances())
                 .singleElement()
                 .returns(true, InstanceRow::isStopping)
+                .returns(false, InstanceRow::hasOtherProtocol)
                 .returns(self, InstanceRow::identity);
     }
 

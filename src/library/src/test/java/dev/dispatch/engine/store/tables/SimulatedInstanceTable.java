@@ -29,9 +29,9 @@ public class SimulatedInstanceTable extends InstanceTable {
     public void beat(Identity self, @Nullable InetSocketAddress listening) {
         write(rows -> rows.instances.merge(
                 self.process(),
-                new InstanceRow(self, listening, clock.getAsLong(), clock.getAsLong(), false),
+                new InstanceRow(self, listening, clock.getAsLong(), clock.getAsLong(), false, false),
                 (old, next) -> new InstanceRow(
-                        self, listening, old.startedAt(), Math.max(next.seenAt(), old.seenAt() + 1), false)));
+                        self, listening, old.startedAt(), Math.max(next.seenAt(), old.seenAt() + 1), false, false)));
     }
 
     @Override
