@@ -122,6 +122,7 @@ class HeroTable implements StoreTable {
             reportingRefusal(() -> {
                 database.migrate();
                 if (!joinOtherCenters()) {
+                    database.runs().awaitEndOfOtherProtocol(clock::millis);
                     database.runs().check(rules, rosters.all().size(), settings.acceptRules());
                 }
             });

@@ -1,10 +1,15 @@
 package dev.dispatch.center.store;
 
+import static dev.dispatch.center.cluster.CenterConfiguration.PROTOCOL;
+
 import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.grid.settings.ProcessShutdown;
 import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.StoreException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -13,6 +18,14 @@ import org.springframework.jdbc.core.JdbcTemplate;
 final class RunTable {
     /** A cluster counts as stopped if no center has reported for longer. */
     private static final long ALIVE_MILLIS = 10_000;
+
+    /**
+     * The column {@code partitions} holds the protocol times this factor, plus the number of rosters. So a center that
+     * knows nothing of protocols in the store refuses the run too, instead of saving beside its centers.
+     */
+    private static final int PROTOCOL_FACTOR = 1_000;
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private static final RecordColumns RULES = new RecordColumns(TurnRules.class);
     private static final String COLUMNS =
@@ -43,6 +56,38 @@ final class RunTable {
     }
 
     /**
+     * Waits until the centers of another protocol count as stopped, which is 10 s after their last heartbeat. A
+     * graceful stop leaves no other trace in the store.
+     *
+     * @throws StoreException permanent if these centers write a heartbeat meanwhile
+     */
+    void awaitEndOfOtherProtocol(LongSupplier clock) {
+        List<Run> first = all();
+        for (List<Run> runs = first; !runs.isEmpty(); runs = all()) {
+            Run latest = runs.get(runs.size() - 1);
+            if (latest.protocol() == PROTOCOL || !isAlive(latest, clock.getAsLong())) {
+                return;
+            }
+            if (!runs.equals(first)) {
+                throw usedByOtherProtocol();
+            }
+            ProcessShutdown.refuseStartIfInProgress();
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    private static boolean isAlive(Run run, long now) {
+        return Math.abs(now - run.lastAliveAt()) <= ALIVE_MILLIS;
+    }
+
+    private StoreException usedByOtherProtocol() {
+        return new StoreException(
+                "A version of Dispatch with another protocol uses %s; stop all centers of that version first (on Kubernetes, scale to 0)"
+                        .formatted(database.place),
+                true);
+    }
+
+    /**
      * Joins the latest run if a center was alive in it within the last 10 s, else starts a new one. All centers of a
      * cold start get the same run.
      *
@@ -52,7 +97,8 @@ final class RunTable {
      * @param resume whether time stood still while no center was up, so that deadlines move by that time; if not, they
      *     move only back with a clock that went back
      * @param acceptRules whether the rules may differ from those of the latest run; a new run starts then
-     * @throws StoreException permanent if the rules differ and are not accepted, or if the number of rosters differs
+     * @throws StoreException permanent if the rules differ and are not accepted, if the number of rosters differs, or
+     *     if centers of another protocol are alive
      */
     Run open(LongSupplier clock, TurnRules rules, int partitions, boolean resume, boolean acceptRules) {
         return database.write(jdbc -> {
@@ -61,18 +107,21 @@ final class RunTable {
             long now = clock.getAsLong();
             List<Run> runs = all(jdbc);
             if (runs.isEmpty()) {
-                return insert(jdbc, new Run(1, now, now, 0, partitions, rules));
+                return insert(jdbc, new Run(1, now, now, 0, partitions, PROTOCOL, rules));
             }
             Run latest = runs.get(runs.size() - 1);
             requireCompatible(latest, rules, partitions, acceptRules);
-            long outage = now - latest.lastAliveAt();
-            if (differences(rules, latest).isEmpty() && Math.abs(outage) <= ALIVE_MILLIS) {
+            if (latest.protocol() != PROTOCOL && isAlive(latest, now)) {
+                throw usedByOtherProtocol();
+            }
+            if (differences(rules, latest).isEmpty() && isAlive(latest, now)) {
                 // before a center that waits for the store begins another run
                 recordHeartbeat(jdbc, latest.number(), now);
                 return latest;
             }
+            long outage = now - latest.lastAliveAt();
             long shift = rules.roundDown(resume ? outage : Math.min(0, outage));
-            return insert(jdbc, new Run(latest.number() + 1, now, now, shift, partitions, rules));
+            return insert(jdbc, new Run(latest.number() + 1, now, now, shift, partitions, PROTOCOL, rules));
         });
     }
 
@@ -99,7 +148,11 @@ final class RunTable {
     private Run insert(JdbcTemplate jdbc, Run run) {
         Object[] values = Stream.concat(
                         Stream.of(
-                                run.number(), run.startedAt(), run.lastAliveAt(), run.shiftMillis(), run.partitions()),
+                                run.number(),
+                                run.startedAt(),
+                                run.lastAliveAt(),
+                                run.shiftMillis(),
+                                run.protocol() * PROTOCOL_FACTOR + run.partitions()),
                         RULES.values(run.rules()))
                 .toArray();
         String marks = String.join(", ", Collections.nCopies(values.length, "?"));
@@ -121,8 +174,13 @@ final class RunTable {
         return jdbc.query(
                 "SELECT " + COLUMNS + " FROM runs ORDER BY number",
                 (row, index) -> new Run(
-                        row.getInt(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getInt(5), (TurnRules)
-                                RULES.read(row, 6)));
+                        row.getInt(1),
+                        row.getLong(2),
+                        row.getLong(3),
+                        row.getLong(4),
+                        row.getInt(5) % PROTOCOL_FACTOR,
+                        row.getInt(5) / PROTOCOL_FACTOR,
+                        (TurnRules) RULES.read(row, 6)));
     }
 
     /** Reports that the cluster is up. An earlier time than the reported one changes nothing. */

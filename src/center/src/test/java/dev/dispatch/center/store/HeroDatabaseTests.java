@@ -1,5 +1,6 @@
 package dev.dispatch.center.store;
 
+import static dev.dispatch.center.cluster.CenterConfiguration.PROTOCOL;
 import static dev.dispatch.center.superhero.Superhero.Activity.FIGHTING;
 import static dev.dispatch.center.superhero.Superhero.Activity.RESTING;
 import static dev.dispatch.center.superhero.roster.TestRosters.RULES;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -43,6 +45,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 
@@ -262,7 +266,7 @@ class HeroDatabaseTests {
 
     @Test
     void centerJoinsRunThatWasAliveTenSecondsAgo() {
-        assertThat(open(database, NOW)).isEqualTo(new Run(1, NOW, NOW, 0, PARTITIONS, RULES));
+        assertThat(open(database, NOW)).isEqualTo(new Run(1, NOW, NOW, 0, PARTITIONS, PROTOCOL, RULES));
         database.runs().recordHeartbeat(1, NOW + 5_000);
         database.runs().recordHeartbeat(1, NOW + 4_000);
 
@@ -271,7 +275,7 @@ class HeroDatabaseTests {
         // the center that has joined is alive
         assertThat(open(center("dispatch"), NOW + 25_000).number()).isEqualTo(1);
         assertThat(open(center("dispatch"), NOW + 35_001))
-                .isEqualTo(new Run(2, NOW + 35_001, NOW + 35_001, 10_000, PARTITIONS, RULES));
+                .isEqualTo(new Run(2, NOW + 35_001, NOW + 35_001, 10_000, PARTITIONS, PROTOCOL, RULES));
     }
 
     @Test
@@ -301,11 +305,31 @@ class HeroDatabaseTests {
                         + "rules; set them back, or set DISPATCH_STORE_ACCEPT_RULES=true to go on by the new ones");
         assertThat(database.runs().all()).hasSize(1);
         assertThat(database.runs().open(() -> NOW + 1, OTHER_RULES, PARTITIONS, true, true))
-                .isEqualTo(new Run(2, NOW + 1, NOW + 1, 0, PARTITIONS, OTHER_RULES));
+                .isEqualTo(new Run(2, NOW + 1, NOW + 1, 0, PARTITIONS, PROTOCOL, OTHER_RULES));
         assertThat(database.runs()
                         .open(() -> NOW + 2, OTHER_RULES, PARTITIONS, true, true)
                         .number())
                 .isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, PROTOCOL + 1})
+    void runOfAnotherProtocolIsRefusedWhileItIsAliveAndThenFollowedByANewRun(int protocol) {
+        RunTable runs = database.runs();
+        runs.restore(List.of(new Run(1, NOW, NOW, 0, PARTITIONS, protocol, RULES)));
+        String refusal = "A version of Dispatch with another protocol uses the store; stop all centers of that version";
+        LongSupplier clockWithHeartbeats = () -> {
+            runs.recordHeartbeat(1, NOW + 1_000);
+            return NOW + 1_000;
+        };
+
+        assertThatThrownBy(() -> runs.awaitEndOfOtherProtocol(clockWithHeartbeats))
+                .hasMessageStartingWith(refusal);
+        assertThatThrownBy(() -> open(database, NOW + 11_000)).hasMessageStartingWith(refusal);
+
+        AtomicLong clock = new AtomicLong(NOW);
+        runs.awaitEndOfOtherProtocol(() -> clock.addAndGet(4_000));
+        assertThat(open(database, clock.get())).returns(2, Run::number).returns(PROTOCOL, Run::protocol);
     }
 
     /** A center that has waited with an old time would count the run of the others as dead. */
@@ -345,7 +369,7 @@ class HeroDatabaseTests {
                     center.migrate();
                     return open(center, NOW);
                 }))
-                .containsOnly(new Run(1, NOW, NOW, 0, PARTITIONS, RULES));
+                .containsOnly(new Run(1, NOW, NOW, 0, PARTITIONS, PROTOCOL, RULES));
         assertThat(centers.get(0).runs().all()).hasSize(1);
     }
 
