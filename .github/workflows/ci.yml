@@ -40,7 +40,7 @@ jobs:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates curl git
       - uses: actions/checkout@v7
         with:
-          # UpgradeIT builds earlier commits
+          # .ci/build-commit builds the released commit
           fetch-depth: 0
       # The folder belongs to the user of the runner, not to root
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"

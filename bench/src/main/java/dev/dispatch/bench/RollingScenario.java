@@ -7,18 +7,14 @@ import dev.dispatch.bench.cluster.HeroCreation;
 import dev.dispatch.bench.cluster.HeroStore;
 import dev.dispatch.bench.cluster.SystemUnderTest;
 import dev.dispatch.bench.faults.RollingRun;
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Random;
 
-/** Rolling upgrades, rolling restarts and drains under load. Each row has a new cluster. */
+/** Rolling restarts and drains under load. Each row has a new cluster. */
 final class RollingScenario extends Scenario {
     private static final int RUNS = 20;
     private static final int SHOWN = 5;
@@ -27,7 +23,6 @@ final class RollingScenario extends Scenario {
     private static final int MAX_UNFINISHED = 3;
 
     enum Change {
-        UPGRADE,
         RESTART,
         DRAIN
     }
@@ -37,7 +32,7 @@ final class RollingScenario extends Scenario {
     RollingScenario(String name, Change... changes) {
         super(
                 name,
-                "Rolling upgrades, rolling restarts and drains of three centers with an SQLite store, under load.",
+                "Rolling restarts and drains of three centers with an SQLite store, under load.",
                 List.of(
                         new Column("runs", "runs", 0),
                         new Column("unfinished", "unfinished", 0),
@@ -58,8 +53,7 @@ final class RollingScenario extends Scenario {
     @Override
     List<String> notes(BenchContext context) {
         return List.of(
-                "An upgrade or restart replaces all three centers. Upgrades alternate: from commit %s to this one, and back."
-                                .formatted(earlierCommit(context))
+                "A restart replaces all three centers, as a rolling upgrade does."
                         + " A drain empties one center and resumes it. Each step ends when the center has its share of the heroes,"
                         + " and backups are safe.",
                 "%d clients enlist, terminate and read heroes, with at most %d requests a second in all."
@@ -87,9 +81,8 @@ final class RollingScenario extends Scenario {
         Path logs = context.logs().resolve(size + "-" + labels.get("change"));
         DispatchCenters today =
                 context.immortalCenters().with(HeroStore.sqlite(logs).empty());
-        build(today, today.project().resolve("bin/build").toString());
-        DispatchCenters first = change == Change.UPGRADE ? earlier(context, today) : today;
-        try (Cluster cluster = Cluster.start(first, context.http(), logs, context.progress())) {
+        build(today);
+        try (Cluster cluster = Cluster.start(today, context.http(), logs, context.progress())) {
             HeroCreation.run(cluster, size.heroes()).requireComplete();
             try (RollingRun rolling = new RollingRun(cluster, size.heroes(), new Random(context.seed()))) {
                 List<Measurements> runs = new ArrayList<>();
@@ -99,7 +92,7 @@ final class RollingScenario extends Scenario {
                     RollingRun.Outcome outcome = rolling.measure(
                             change == Change.DRAIN
                                     ? () -> rolling.drainAndResume(run % Cluster.NODES)
-                                    : () -> rolling.replaceEach(run % 2 == 0 ? today : first));
+                                    : () -> rolling.replaceEach(today));
                     runs.add(measurements(outcome));
                     context.log(labels, "run %d of %d: %s".formatted(run + 1, context.repeat(), runs.get(run)));
                     show(context, "failed", outcome.failures());
@@ -156,30 +149,12 @@ final class RollingScenario extends Scenario {
                 .forEach(sentence -> context.log("  %s: %s".formatted(kind, sentence)));
     }
 
-    private static DispatchCenters earlier(BenchContext context, DispatchCenters today) {
-        String commit = earlierCommit(context);
-        DispatchCenters earlier = new DispatchCenters(
-                today.project().resolve("target/commits").resolve(commit), today.jvmOptions(), today.settings());
-        build(earlier, today.project().resolve(".ci/build-commit").toString(), commit);
-        return earlier;
-    }
-
     /** With the options of the centers, because an archive of classes fits only one set of options. */
-    private static void build(DispatchCenters centers, String... command) {
+    private static void build(DispatchCenters centers) {
         Bench.build(
                 centers.project(),
                 SystemUnderTest.process(
-                        Map.of("DISPATCH_JAVA_OPTS", centers.jvmOptions().toString()), command));
-    }
-
-    private static String earlierCommit(BenchContext context) {
-        Path file = context.project().resolve(".ci/upgrades.properties");
-        try (Reader reader = Files.newBufferedReader(file)) {
-            Properties commits = new Properties();
-            commits.load(reader);
-            return commits.getProperty("compatible");
-        } catch (IOException e) {
-            throw new BenchException("cannot read " + file, e);
-        }
+                        Map.of("DISPATCH_JAVA_OPTS", centers.jvmOptions().toString()),
+                        centers.project().resolve("bin/build").toString()));
     }
 }

@@ -32,7 +32,6 @@ final class Scenarios {
             new FootprintScenario(),
             new RestartScenario(),
             new RollingScenario("rolling", Change.values()),
-            new RollingScenario("rolling-upgrade", Change.UPGRADE),
             new RollingScenario("rolling-restart", Change.RESTART),
             new RollingScenario("rolling-drain", Change.DRAIN));
 

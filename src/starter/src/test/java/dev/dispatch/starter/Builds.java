@@ -6,19 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
-import org.springframework.core.io.FileSystemResource;
-import org.springframework.core.io.support.PropertiesLoaderUtils;
-import org.springframework.util.CollectionUtils;
-import org.springframework.util.StringUtils;
 
-/** Builds earlier starters, and applications on a starter. */
+/** Builds the released starter, and applications on a starter. */
 final class Builds {
     /** The libraries of these tests, without Dispatch and Hazelcast. */
     static final List<Path> TEST_LIBRARIES = Stream.of(
@@ -36,28 +35,23 @@ final class Builds {
                 .awaitExit(0);
     }
 
-    /** The commits whose starters share a cluster with today's, from the oldest to the latest. */
-    static List<String> compatibleStarters() throws IOException {
-        String commits = PropertiesLoaderUtils.loadProperties(new FileSystemResource(".ci/upgrades.properties"))
-                .getProperty("starters");
-        return List.of(StringUtils.tokenizeToStringArray(commits, ","));
-    }
-
-    /**
-     * Returns the jar of the latest compatible starter, which is today's if there is no other. CI builds only this one.
-     */
-    static Path latestCompatibleStarter(Path folder) throws IOException, InterruptedException {
-        String commit = CollectionUtils.lastElement(compatibleStarters());
-        return commit == null ? Host.JAR : starter(commit, folder);
-    }
-
-    /** Returns the jar of a commit's starter. The log of the build goes into the folder. */
-    static Path starter(String commit, Path folder) throws IOException, InterruptedException {
+    /** Returns the jar of the released starter. The log of the build goes into the folder. */
+    static Path releasedStarter(Path folder) throws IOException, InterruptedException {
         Program.start(
                         folder,
-                        List.of(Path.of(".ci/build-commit").toAbsolutePath().toString(), commit, "starter"))
+                        List.of(Path.of(".ci/build-commit").toAbsolutePath().toString()))
                 .awaitExit(0);
-        return Path.of("target/commits", commit, "starter.jar");
+        return Path.of("target/released/starter.jar");
+    }
+
+    /** Returns a second build of today's starter, which differs only in its version. */
+    static Path starterWithVersion(String version, Path folder) throws IOException {
+        Path starter = Files.copy(Host.JAR, folder.resolve("starter-%s.jar".formatted(version)));
+        try (FileSystem jar = FileSystems.newFileSystem(starter)) {
+            Path manifest = jar.getPath(JarFile.MANIFEST_NAME);
+            Files.writeString(manifest, Files.readString(manifest).replace(Maven.VERSION, version));
+        }
+        return starter;
     }
 
     /** An application's classes and the libraries of these tests, with a starter as the only jar of Dispatch. */

@@ -1,5 +1,6 @@
 package dev.dispatch.starter;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -84,6 +85,15 @@ final class LedgerClient {
     /** The ids of the processes that have handled the calls of this client. */
     Set<Long> writers() {
         return writers;
+    }
+
+    /** The version of Dispatch at each instance of the cluster. */
+    List<String> dispatchVersions() {
+        return http.get()
+                .uri("/dispatch/api/instances")
+                .retrieve()
+                .requiredBody(JsonNode.class)
+                .findValuesAsString("dispatchVersion");
     }
 
     void pauseJob() {

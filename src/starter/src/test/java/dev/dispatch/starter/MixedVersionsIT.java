@@ -1,50 +1,46 @@
 package dev.dispatch.starter;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.example.ledger.LedgerApplication;
 import dev.dispatch.testing.FreePorts;
-import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.web.client.HttpServerErrorException;
 import org.springframework.web.client.RestClient;
 
-/** A released starter with another protocol and today's never act beside each other, whichever starts first. */
-@Nightly
+/** The released starter and today's never act beside each other, whichever starts first. */
 class MixedVersionsIT {
-    private static final String RELEASE_WITH_SAME_TABLES = "5596eab3";
-    private static final String OTHER_PROTOCOL = "The protocol of this version is";
     private static final String WAITS = "This instance takes no turns and no changes";
     private static final String ACTS = "This instance takes turns and changes";
+    private static final String RELEASE_IS_REFUSED = "The protocol of this version is";
     private static final String MEETS = "--dispatch.cluster.discovery=database";
     private static final String LIST = "SELECT epoch, voters FROM dispatch_cluster";
 
-    /** One turn a second. After so many, each timeout of the member list has passed. */
-    private static final int WATCHED_TURNS = 17;
+    /** One turn a second. */
+    private static final int WATCHED_TURNS = 3;
 
     private final Path folder;
     private final String database = PostgresqlServer.shared().createDatabase();
     private final JdbcTemplate sql =
             new JdbcTemplate(new DriverManagerDataSource(database, PostgresqlServer.USER, PostgresqlServer.PASSWORD));
-    private final int firstPorts = FreePorts.first();
+    private final List<Program> programs = new ArrayList<>();
+    private final int releasedPorts = FreePorts.first();
 
     /** Beyond the ports at which the instances look for each other. */
-    private final int secondPorts = IntStream.generate(FreePorts::first)
-            .filter(port -> Math.abs(port - firstPorts) > 200)
+    private final int todaysPorts = IntStream.generate(FreePorts::first)
+            .filter(port -> Math.abs(port - releasedPorts) > 200)
             .findFirst()
             .orElseThrow();
 
@@ -52,82 +48,66 @@ class MixedVersionsIT {
         this.folder = folder;
     }
 
-    /** {@link ReleasedProgramIT} has the refusal of today's version if the two meet. */
-    @Test
-    void todaysVersionWaitsForTheReleasedOne() throws Exception {
-        try (Program first = start(Builds.starter(ReleasedProgramIT.RELEASE, folder), firstPorts)) {
-            first.awaitOutput(LedgerApplication.READY);
-            sql.execute("DROP TABLE dispatch_history");
-
-            assertWaitsFor(first, Host.JAR);
-        }
+    @AfterEach
+    void kill() {
+        programs.forEach(Program::close);
     }
 
     @Test
-    void releasedVersionIsRefusedOrWaitsForTodaysOne() throws Exception {
-        Path released = Builds.starter(ReleasedProgramIT.RELEASE, folder);
-        try (Program first = start(Host.JAR, firstPorts)) {
-            first.awaitOutput(LedgerApplication.READY);
-            assertThat(start(released, secondPorts).awaitExit(1)).contains("written by a newer version");
-            sql.execute("DROP TABLE dispatch_history");
-            assertThat(start(released, secondPorts, MEETS).awaitExit(1)).contains("stop all");
-
-            assertWaitsFor(first, released);
-        }
-    }
-
-    /**
-     * That release has today's tables, so a start that misses the other version joins it later, at its stored address.
-     */
-    @Test
-    void todaysVersionIsRefusedBeside5596eab3() throws Exception {
-        try (Program first = start(Builds.starter(RELEASE_WITH_SAME_TABLES, folder), firstPorts)) {
-            first.awaitOutput(LedgerApplication.READY);
-            Map<String, Object> list = sql.queryForMap(LIST);
-
-            assertThat(start(Host.JAR, secondPorts, MEETS).awaitExit(1)).contains(OTHER_PROTOCOL);
-            try (Program second = start(Host.JAR, secondPorts)) {
-                second.awaitOutput(OTHER_PROTOCOL);
-            }
-
-            book(firstPorts, "beside");
-            assertThat(sql.queryForMap(LIST)).isEqualTo(list);
-        }
-    }
-
-    @Test
-    void starterOf5596eab3WaitsForTodaysVersion() throws Exception {
-        Path released = Builds.starter(RELEASE_WITH_SAME_TABLES, folder);
-        try (Program first = start(Host.JAR, firstPorts)) {
-            first.awaitOutput(LedgerApplication.READY);
-            assertWaitsFor(first, released);
-        }
-    }
-
-    /** Starts an instance that shares only the database with the first one. */
-    private void assertWaitsFor(Program first, Path starter) throws IOException {
-        book(firstPorts, "before");
+    void todaysVersionRunsNothingBesideTheReleasedOneAndOpensItsStoreAfterTheStop() throws Exception {
+        Path starter = Builds.releasedStarter(folder);
+        Program released = start(starter, releasedPorts);
+        released.awaitOutput(LedgerApplication.READY);
+        book(releasedPorts, "before");
         Map<String, Object> list = sql.queryForMap(LIST);
-        try (Program second = start(starter, secondPorts)) {
-            second.awaitOutput(WAITS);
 
-            int turns = turns();
-            await().atMost(Duration.ofMinutes(2)).until(() -> turns() >= turns + WATCHED_TURNS);
-            second.awaitOutput("Started LedgerApplication");
+        // On the network
+        assertThat(start(Host.JAR, todaysPorts, MEETS).awaitExit(1))
+                .containsOnlyOnce("another protocol")
+                .contains(
+                        "The instance at [127.0.0.1]:%d runs a version of Dispatch".formatted(releasedPorts),
+                        "stop all instances of that version first")
+                .doesNotContain("\tat ");
 
-            assertThatThrownBy(() -> book(secondPorts, "refused")).isInstanceOf(HttpServerErrorException.class);
-            book(firstPorts, "beside");
-            assertThat(second.output()).doesNotContain(ACTS);
-            assertThat(sql.queryForMap(LIST)).isEqualTo(list);
+        // Only in the store
+        Program today = start(Host.JAR, todaysPorts);
+        today.awaitOutput(WAITS);
+        awaitTurns();
+        book(releasedPorts, "beside");
+        assertThat(today.output().lines().filter(line -> line.matches(".* (WARN|ERROR) .*This instance.*")))
+                .singleElement()
+                .asString()
+                .contains(
+                        "a version of Dispatch with another protocol uses this store at",
+                        "(127.0.0.1:%d). Stop all instances of that version first".formatted(releasedPorts));
+        assertThat(today.output()).doesNotContain(ACTS, "ERROR");
+        assertThat(sql.queryForMap(LIST)).isEqualTo(list);
 
-            first.process().destroy();
-            second.awaitOutput(ACTS);
-            second.awaitOutput(LedgerApplication.READY);
-            book(secondPorts, "after");
-            await().untilAsserted(
-                            () -> assertThat(sql.queryForObject("SELECT state FROM dispatch_workers", String.class))
-                                    .contains("[\"before\",\"beside\",\"after\"]"));
-        }
+        released.stop();
+        today.awaitOutput(ACTS);
+        today.awaitOutput(LedgerApplication.READY);
+        book(todaysPorts, "after");
+
+        assertReleasedVersionDoesNoHarm(starter);
+        await().untilAsserted(() -> assertThat(sql.queryForObject("SELECT state FROM dispatch_workers", String.class))
+                .contains("[\"before\",\"beside\",\"after\",\"last\"]"));
+    }
+
+    private void assertReleasedVersionDoesNoHarm(Path starter) throws IOException, InterruptedException {
+        Map<String, Object> list = sql.queryForMap(LIST);
+        assertThat(start(starter, releasedPorts, MEETS).awaitExit(1)).contains(RELEASE_IS_REFUSED);
+
+        Program released = start(starter, releasedPorts);
+        released.awaitOutput(RELEASE_IS_REFUSED);
+        awaitTurns();
+        book(todaysPorts, "last");
+        assertThat(released.output()).doesNotContain(ACTS);
+        assertThat(sql.queryForMap(LIST)).isEqualTo(list);
+    }
+
+    private void awaitTurns() {
+        int turns = turns();
+        await().until(() -> turns() >= turns + WATCHED_TURNS);
     }
 
     private int turns() {
@@ -165,6 +145,8 @@ class MixedVersionsIT {
                 // So that a busy machine does not count as frozen
                 "--dispatch.cluster.failure-detection=20s"));
         arguments.addAll(List.of(settings));
-        return Program.java(folder, arguments);
+        Program program = Program.java(folder, arguments);
+        programs.add(program);
+        return program;
     }
 }

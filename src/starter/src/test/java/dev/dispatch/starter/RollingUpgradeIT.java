@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.example.ledger.LedgerApplication;
 import dev.dispatch.testing.FreePorts;
-import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,14 +22,12 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
- * Deploys a new version of an application with today's starter, and rolls it back, while clients change its workers at
- * every instance. One instance crashes while both versions run.
+ * Deploys a new version of an application with another build of today's starter, and rolls it back, while clients
+ * change its workers at every instance. One instance crashes while both versions run.
  */
 class RollingUpgradeIT {
     private static final int INSTANCES = 2;
@@ -64,44 +61,24 @@ class RollingUpgradeIT {
         instances.forEach(instance -> instance.program().close());
     }
 
+    /** Replaces the instances with a surge, as in the manifests of the example. */
     @Test
     void upgradeAndRollbackApplyEachAcknowledgedChangeOnce() throws Exception {
-        upgradeAndRollBack(Builds.latestCompatibleStarter(folder));
-    }
-
-    static List<String> older() throws IOException {
-        List<String> commits = Builds.compatibleStarters();
-        return commits.subList(0, Math.max(0, commits.size() - 1));
-    }
-
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("older")
-    @Nightly
-    void upgradeFromAnOlderCommitAppliesEachAcknowledgedChangeOnce(String commit) throws Exception {
-        upgradeAndRollBack(Builds.starter(commit, folder));
-    }
-
-    @Test
-    @Nightly
-    void deployWithTheSameStarterAppliesEachAcknowledgedChangeOnce() throws Exception {
-        upgradeAndRollBack(Host.JAR);
-    }
-
-    /** Replaces the instances with a surge, as in the manifests of the example. */
-    private void upgradeAndRollBack(Path earlier) throws IOException, InterruptedException {
+        Path next = Builds.starterWithVersion("next", folder);
         sql.execute("CREATE TABLE lines (line text PRIMARY KEY)");
-        serve(start(earlier, "first"), start(earlier, "first"));
+        serve(start(Host.JAR, "first"), start(Host.JAR, "first"));
 
-        serve(start(Host.JAR, "second"));
+        serve(start(next, "second"));
+        assertThat(instances.get(0).client().dispatchVersions()).containsOnly(Maven.VERSION, "next");
         terminateOldest(1);
-        serve(start(Host.JAR, "second"));
+        serve(start(next, "second"));
         terminateOldest(1);
         awaitProgress();
 
-        serve(start(earlier, "first"));
-        // Both versions take over, with backups that have replayed the commands of today's version
+        serve(start(Host.JAR, "first"));
+        // Both versions take over, with backups that have replayed the commands of the second version
         killOldest();
-        serve(start(earlier, "first"));
+        serve(start(Host.JAR, "first"));
         terminateOldest(1);
         awaitProgress();
 

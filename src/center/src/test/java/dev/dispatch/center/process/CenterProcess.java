@@ -9,6 +9,8 @@ import dev.dispatch.testing.Signals;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -96,10 +98,24 @@ final class CenterProcess {
         }
     }
 
-    /** Builds an earlier commit, and returns its copy of the project. */
-    static Path build(String commit) {
-        run(".ci/build-commit", commit);
-        return Path.of("target", "commits", commit);
+    /** Builds the released commit, and returns its copy of the project. */
+    static Path buildReleased() {
+        run(".ci/build-commit");
+        return Path.of("target", "released");
+    }
+
+    /**
+     * Makes the folder a copy of the project with a second build of today's center, which differs only in its version.
+     */
+    static void copyWithVersion(String version, Path project) throws IOException {
+        Path built = Path.of("target", "center");
+        Path copy = Files.createDirectories(project.resolve(built));
+        run("cp", "-R", "bin", project.toString());
+        Files.createSymbolicLink(copy.resolve("lib"), built.resolve("lib").toAbsolutePath());
+        try (FileSystem jar =
+                FileSystems.newFileSystem(Files.copy(built.resolve("dispatch.jar"), copy.resolve("dispatch.jar")))) {
+            Files.writeString(jar.getPath("META-INF/build-info.properties"), "build.version=" + version);
+        }
     }
 
     private static ProcessBuilder command(String... command) {

@@ -51,6 +51,12 @@ final class ProcessCluster implements BeforeAllCallback, AfterAllCallback, TestW
         return this;
     }
 
+    /** Removes the settings whose names begin with this prefix. */
+    ProcessCluster without(String prefix) {
+        settings.keySet().removeIf(name -> name.startsWith(prefix));
+        return this;
+    }
+
     /** Starts centers at the same time, each on a free port. */
     List<CenterProcess> start(String... cities) {
         return startIn(Path.of("."), cities);

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Nightly;
+import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,19 +14,19 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.springframework.core.io.FileSystemResource;
-import org.springframework.core.io.support.PropertiesLoaderUtils;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Upgrades from the commits in {@code .ci/upgrades.properties} to today's version. */
+/** Upgrades by a full stop from the released version, and one center at a time between two builds of today's. */
 class UpgradeIT {
     private static final Path TODAY = Path.of(".");
     private static final String[] CITIES = {"Gotham", "Metropolis", "Capitol"};
@@ -34,9 +36,6 @@ class UpgradeIT {
 
     @RegisterExtension
     static final ProcessCluster cluster = ProcessCluster.ofImmortals(INTERVAL)
-            .with("DISPATCH_STORE", "sqlite")
-            // so that the number of turns follows from the time, also after a full stop
-            .with("DISPATCH_STORE_AFTER_OUTAGE", "catch-up")
             // so that a busy machine loses no center
             .with("DISPATCH_CLUSTER_FAILURE_DETECTION", "20s");
 
@@ -46,9 +45,10 @@ class UpgradeIT {
     /** The heroes that must exist. */
     private final Set<String> living = new HashSet<>();
 
-    @BeforeEach
-    void useNewStore(@TempDir Path folder) {
-        cluster.with("DISPATCH_STORE_FILE", folder.resolve("heroes.db").toString());
+    private final Path folder;
+
+    UpgradeIT(@TempDir Path folder) {
+        this.folder = folder;
     }
 
     @AfterEach
@@ -56,60 +56,81 @@ class UpgradeIT {
         cluster.kill();
     }
 
-    private static List<String> commits(String key) throws IOException {
-        return List.of(PropertiesLoaderUtils.loadProperties(new FileSystemResource(".ci/upgrades.properties"))
-                .getProperty(key)
-                .split(",", -1));
-    }
+    @Test
+    void rollingUpgradeAndRollbackLoseNothing(@TempDir Path next) throws IOException {
+        CenterProcess.copyWithVersion("next", next);
+        useSqlite();
+        start(TODAY, CITIES);
+        enlist();
 
-    static List<String> refused() throws IOException {
-        return commits("refused");
+        underLoad("Upgrade", () -> replaceEach(next));
+        assertThat(apis)
+                .allSatisfy(api -> assertThat(
+                                api.get("/actuator/info").at("/build/version").asString())
+                        .isEqualTo("next"));
+        underLoad("Rollback", () -> replaceEach(TODAY));
+
+        // Both builds have written to the store
+        stopAll();
+        start(TODAY, "Gotham");
+        assertNothingLost();
     }
 
     @Test
-    void rollingUpgradeAndRollbackLoseNothing() throws IOException {
-        upgradeAndRollBack(commits("compatible").get(0));
+    void releasedVersionUpgradesOnlyByAFullStopOnSqlite() {
+        upgradeByAFullStop(useSqlite());
     }
 
-    static List<String> older() throws IOException {
-        return commits("older").stream().filter(commit -> !commit.isEmpty()).toList();
-    }
-
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("older")
+    @Test
     @Nightly
-    void rollingUpgradeFromAnOlderCommitLosesNothing(String commit) {
-        upgradeAndRollBack(commit);
+    void releasedVersionUpgradesOnlyByAFullStopOnPostgresql() {
+        String url = PostgresqlServer.shared().createDatabase();
+        useNewStore()
+                .with("DISPATCH_STORE", "")
+                .with("DISPATCH_STORE_URL", url)
+                .with("DISPATCH_STORE_USERNAME", PostgresqlServer.USER)
+                .with("DISPATCH_STORE_PASSWORD", PostgresqlServer.PASSWORD);
+        upgradeByAFullStop(new DriverManagerDataSource(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD));
     }
 
-    private void upgradeAndRollBack(String commit) {
-        Path earlier = CenterProcess.build(commit);
-        start(earlier, CITIES);
+    private void upgradeByAFullStop(DataSource store) {
+        Path released = CenterProcess.buildReleased();
+        start(released, "Gotham");
         enlist();
+        underLoad("Before", () -> {
+            String remedy = "stop all centers of that version first";
+            assertThat(refusalOnTheNetwork(TODAY))
+                    .contains(
+                            "The center at [127.0.0.1]:%d runs a version of Dispatch with another protocol"
+                                    .formatted(cluster.firstMemberPort()),
+                            remedy);
+            assertThat(refusalInTheStore(TODAY)).contains("A version of Dispatch with another protocol uses", remedy);
+        });
 
-        underLoad("Upgrade", () -> replaceEach(TODAY));
-        underLoad("Rollback", () -> replaceEach(earlier));
-
-        // Both versions have written to the store
         stopAll();
-        start(earlier, "Gotham");
+        start(TODAY, "Gotham");
+        assertNothingLost();
+        underLoad("After", () -> {
+            assertThat(refusalOnTheNetwork(released)).contains("The protocol of this version is");
+            assertThat(refusalInTheStore(released)).contains("start the version that wrote it");
+        });
+
+        // The way back
+        stopAll();
+        new JdbcTemplate(store).update("UPDATE runs SET partitions = 53");
+        start(released, "Gotham");
         assertNothingLost();
     }
 
-    @ParameterizedTest
-    @MethodSource("refused")
-    @Nightly
-    void versionsThatRefuseEachOtherUpgradeByAFullStop(String commit) {
-        Path earlier = CenterProcess.build(commit);
-        start(earlier, "Gotham", "Metropolis");
-        enlist();
-        underLoad("Before", () -> assertRefused(TODAY));
+    private DataSource useSqlite() {
+        Path file = folder.resolve("heroes.db");
+        useNewStore().with("DISPATCH_STORE", "sqlite").with("DISPATCH_STORE_FILE", file.toString());
+        return new DriverManagerDataSource("jdbc:sqlite:" + file);
+    }
 
-        stopAll();
-        start(TODAY, "Gotham", "Metropolis");
-
-        assertNothingLost();
-        underLoad("After", () -> assertRefused(earlier));
+    private static ProcessCluster useNewStore() {
+        // With catch-up, the number of turns follows from the time, also after a full stop
+        return cluster.without("DISPATCH_STORE").with("DISPATCH_STORE_AFTER_OUTAGE", "catch-up");
     }
 
     private void start(Path project, String... cities) {
@@ -144,14 +165,30 @@ class UpgradeIT {
         apis.clear();
     }
 
-    private void assertRefused(Path project) {
-        CenterProcess center = cluster.startIn(project, "Capitol").get(0);
+    private String refusalOnTheNetwork(Path project) {
+        return refusal(cluster.startIn(project, "Capitol").get(0));
+    }
 
+    /** Starts a center beyond the ports at which the centers look for each other. */
+    private String refusalInTheStore(Path project) {
+        int port = IntStream.generate(FreePorts::first)
+                .filter(first -> Math.abs(first - cluster.firstMemberPort()) > 200)
+                .findFirst()
+                .orElseThrow();
+        return refusal(cluster.startIn(
+                project,
+                "bin/center",
+                Map.of("CITY_NAME", "Capitol", "DISPATCH_CLUSTER_PORT", "" + port, "PORT", "" + (port + 1))));
+    }
+
+    /** Returns the only line that a refused center logs. */
+    private String refusal(CenterProcess center) {
         await().atMost(Duration.ofSeconds(150)).until(() -> !center.output().isEmpty());
         assertThat(center.exitStatus()).as(center.output()).isEqualTo(1);
-        assertThat(center.output().lines()).singleElement().asString().contains("The protocol of this version is");
+        assertThat(center.output()).hasLineCount(1);
         cluster.apis(centers);
         assertThat(centers).extracting(CenterProcess::output).noneMatch(log -> log.contains("\tat "));
+        return center.output();
     }
 
     private void underLoad(String prefix, Runnable change) {

@@ -28,7 +28,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** A program that was written against 5596eab3. It must keep working as it is, so never change it. */
+/** A program of a user of the released version. It must keep working as it is, so never change it. */
 @SpringBootApplication
 public class Bank {
     record Account(long cents) {}

@@ -19,7 +19,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.stereotype.Component;
 
-/** A program that was written against a7887636. It must keep working as it is, so never change it. */
+/** A program of a user of the released version. It must keep working as it is, so never change it. */
 @SpringBootApplication
 public class Auction {
     private static final int BIDS = 100;

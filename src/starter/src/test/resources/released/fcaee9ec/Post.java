@@ -15,7 +15,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.stereotype.Component;
 
-/** A program that was written against 5d735c8a. It must keep working as it is, so never change it. */
+/** A program of a user of the released version. It must keep working as it is, so never change it. */
 @SpringBootApplication
 public class Post {
     record Parcel(String address, String sender, String outcome) {}
