@@ -25,7 +25,7 @@ final class BenchOptions {
             arity = "0..*",
             paramLabel = "SCENARIO",
             description =
-                    "Scenarios to run: start, idle, steady, create, failover, store, read or live; default: all of these. Or workers, messages, hero-growth, footprint, faults, restart or rolling; one row of rolling is rolling-upgrade, rolling-restart or rolling-drain.")
+                    "Scenarios to run: start, idle, steady, create, failover, store, read or live; default: all of these. Or workers, messages, hero-growth, footprint, faults, restart or rolling; one row of rolling is rolling-restart or rolling-drain.")
     private List<String> names = new ArrayList<>();
 
     @Option(

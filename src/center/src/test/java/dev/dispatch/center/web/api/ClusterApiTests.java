@@ -21,7 +21,7 @@ record ClusterApiTests(Visitor program) {
 
         assertThat(centers).hasSize(1);
         JsonNode center = centers.path(0);
-        // bin/cluster needs this order, also that of a released version
+        // bin/cluster needs this order
         assertThat(center.propertyNames())
                 .startsWith("id", "city", "url", "state", "heroes")
                 .contains("startedAt", "self");

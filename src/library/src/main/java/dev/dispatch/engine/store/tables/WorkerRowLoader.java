@@ -73,7 +73,7 @@ final class WorkerRowLoader {
     }
 
     /**
-     * The first release has saved states that PostgreSQL's {@code jsonb} refuses, and no marks. One such row would fail
+     * A store of V1 has no marks, and can hold states that PostgreSQL's {@code jsonb} refuses. One such row would fail
      * each query of a user that looks into states. So the save that ends this load writes the rows again.
      */
     private static void restore(WorkerSnapshot worker, WorkerRoster roster) {

@@ -44,8 +44,8 @@ public final class WorkerSchema {
     private static final List<Script> ONE_FIRST_SCRIPT = List.of(new Script("workers", FIRST_TABLES, List.of()));
 
     /**
-     * PostgreSQL and SQLite were supported one release earlier. So the versions of their later scripts are higher by
-     * one.
+     * For PostgreSQL and SQLite, which create the same tables in two scripts. So the versions of their later scripts
+     * are higher by one.
      */
     private static final List<Script> TWO_FIRST_SCRIPTS = List.of(
             new Script("workers", List.of(TABLE), List.of()),

@@ -287,7 +287,7 @@ class ScheduleReviewTests {
         assertThat(nextTurn()).isEqualTo(START);
     }
 
-    /** As 35a3e0a has stored it. */
+    /** As a store of V1 holds it. */
     private void restore(String name, String state, long lastDueAt, Instant next) {
         restore(name, state, lastDueAt, new Deadline(next.toEpochMilli(), Deadline.UNKNOWN, Roster.NEVER));
     }
