@@ -167,7 +167,7 @@ class StarterIT {
         running.awaitOutput(HostApplication.READY);
 
         assertThat(start(Host.MINIMAL, second).awaitExit(1))
-                .contains("stop all its instances first (on Kubernetes, scale to 0)")
+                .contains("belongs to another program")
                 .doesNotContain(TURN, "\tat ");
         assertThat(get(running, "/dispatch/api/workers")).contains("\"workers\":50");
     }
