@@ -320,7 +320,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: shop, kind: recurring}
             exp_annotations:
-              summary: A recurring job of shop has used up its attempts, and waits for its next time
+              summary: A recurring job of shop has skipped a failing run, and waits for its next time
       - alertname: RecurringJobGaveUp
         eval_time: 65m
 
@@ -346,7 +346,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: shop, kind: recurring}
             exp_annotations:
-              summary: A recurring job of shop has used up its attempts, and waits for its next time
+              summary: A recurring job of shop has skipped a failing run, and waits for its next time
       - alertname: RecurringJobGaveUp
         eval_time: 75m
 

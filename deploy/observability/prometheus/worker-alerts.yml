@@ -48,7 +48,7 @@ groups:
           sum by (job, kind) (increase(dispatch_recurring_skipped_total[1h])) > 0
           or sum by (job, kind) (dispatch_recurring_skipped_total unless last_over_time(dispatch_recurring_skipped_total[1d] offset 1h)) > 0
         annotations:
-          summary: "A recurring job of {{ $labels.job }} has used up its attempts, and waits for its next time"
+          summary: "A recurring job of {{ $labels.job }} has skipped a failing run, and waits for its next time"
 
       - alert: GiveUpsHandled
         # The second line covers new instances, as in RecurringJobGaveUp

@@ -41,8 +41,7 @@ final class BenchOptions {
             split = ",",
             paramLabel = "PEER",
             description =
-                    "Systems to measure; default: all. In steady, beside dispatch: pekko, scheduler. In workers: dispatch (defaults: durable calls),"
-                            + " await-store, stored (await-store and acknowledge=stored), db-scheduler, dbos."
+                    "Systems to measure; default: all. In steady, beside dispatch: pekko, scheduler. In workers: dispatch, db-scheduler, dbos."
                             + " In workers, the systems run in the given order."
                             + " If the speed of the machine drifts, alternate them: dispatch,dbos,dispatch,dbos."
                             + " In messages: dispatch, pipelined (a kind with @Pipelined), rows (plain rows in PostgreSQL).")

@@ -145,7 +145,6 @@ final class FootprintScenario extends Scenario {
         if (!jarsOfDispatch.isEmpty()) {
             command.addAll(List.of(
                     "--spring.main.sources=" + PACKAGE + "Counters",
-                    "--dispatch.store.type=application",
                     "--dispatch.cluster.port=" + Ports.cluster(0)));
         }
         return SystemUnderTest.process(Map.of(), command.toArray(String[]::new));

@@ -52,7 +52,7 @@ final class MessagesScenario extends Scenario {
                         new Column("compilers", "cores of compilers", 2),
                         WarmUp.COLUMN),
                 "Every system commits a message before its call returns, with `fsync` and `synchronous_commit` on."
-                        + " Dispatch has `acknowledge=stored`, and a pool of " + MessagesPeer.DISPATCH_POOL
+                        + " Dispatch has a pool of " + MessagesPeer.DISPATCH_POOL
                         + " on each instance.",
                 "Plain rows use `SELECT … FOR UPDATE` and a table of keys. With 32 callers, they try the pools "
                         + MessagesPeer.ROW_POOLS
@@ -179,7 +179,7 @@ final class MessagesScenario extends Scenario {
 
         PeerSystem system(BenchContext context, int slot, PostgresqlStore database) {
             String name = "messages_" + (slot + 1);
-            JvmOptions options = JvmOptions.of("-Ddispatch.cluster.name=%s -Ddispatch.store.acknowledge=stored %s"
+            JvmOptions options = JvmOptions.of("-Ddispatch.cluster.name=%s %s"
                     .formatted(name, context.centerOptions()));
             context.log("%s: %s"
                     .formatted(name, isRows ? "plain rows" : "build %s, instances %d".formatted(build, instances)));

@@ -30,8 +30,8 @@ record Shape(
     private static final String HANDOVER = "turns p50 p99 latest stop join deploy";
     private static final String DEPLOY =
             "In the deploy, one instance after the other stops gracefully and starts again, with a pause of 8 s after each step.";
-    private static final String DURABLE_PEERS = "dispatch await-store stored db-scheduler";
-    private static final String ONE_TIME_PEERS = "dispatch await-store stored db-scheduler dbos";
+    private static final String DURABLE_PEERS = "dispatch db-scheduler";
+    private static final String ONE_TIME_PEERS = "dispatch db-scheduler dbos";
     private static final String PEAK_AND_RATE =
             "At full load, at most 9,000 wait for their turn. Times count from the time at which a call was due.";
     private static final String ON_NETWORK = "roundTrip turns p50 p99 callP50 callP99 failed cores database compilers";
@@ -62,7 +62,7 @@ record Shape(
                     "on-commit",
                     "Callers enlist one-time workers, each in a transaction of Spring that has no other statement. "
                             + PEAK_AND_RATE,
-                    "dispatch stored db-scheduler",
+                    DURABLE_PEERS,
                     TURNS_AND_CALLS + " backlog",
                     new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT),
                     new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT).withRate(300)),
@@ -127,7 +127,7 @@ record Shape(
             withStore(
                     "messages",
                     "Callers send to one random worker after the other. A handled message counts as a turn. At most 9,000 wait.",
-                    "dispatch stored",
+                    "dispatch",
                     TURNS_AND_CALLS,
                     new Workload(10_000, ASLEEP, Calls.SEND),
                     new Workload(10_000, ASLEEP, Calls.CALL)),

@@ -97,7 +97,7 @@ final class WorkersScenario extends Scenario {
     private void measure(BenchContext context, List<Workload> workloads, Peer peer, List<Row> rows) {
         Map<String, String> builds = peer.isDispatch() ? context.workers().builds(context.project()) : Map.of("–", "");
         JvmOptions options =
-                JvmOptions.of(peer.jvmOptions() + " " + context.centerOptions()).measurable();
+                context.centerOptions().measurable();
         builds.forEach((build, classPath) -> {
             String logName = String.join("-", shape.name(), "" + (rows.size() + 1), peer.toString());
             PeerSystem system = PeerSystem.ofWorkers(logName, workloads.get(0).encode(), classPath, options)

@@ -13,7 +13,7 @@ const MAX_ENDED = 10_000;
 /** A list of ended workers is a query of the application's database, so it is refreshed less often. */
 const ENDED_MILLIS = 15_000;
 /** The statuses that are not adjectives. */
-const CLAUSES = { "gave-up": "that gave up", "has-messages": "with messages" };
+const CLAUSES = { "gave-up": "that gave up", "has-messages": "with messages", unscheduled: "without a next turn" };
 
 /** The filter, order and page, which the URL keeps. */
 function view() {

@@ -140,7 +140,7 @@ export function messageList(list, kindName, name, refresh) {
     const asked = view;
     const answer = isEmpty ? EMPTY : await get(path + queryOf({ name, ...asked, size: PAGE_SIZE }), asked.body ? SEARCH_MILLIS : 0).catch((problem) => {
       if (!asked.body) throw problem;
-      return { ...EMPTY, problem }; // the search needs the store and this version at all instances, but the rest of the page does not
+      return { ...EMPTY, problem }; // the search needs the store, but the rest of the page does not
     });
     return (showsEmpty) => show(answer, asked, showsEmpty);
   };

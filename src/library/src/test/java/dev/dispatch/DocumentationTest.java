@@ -187,7 +187,8 @@ class DocumentationTest {
         settings.putAll(settings("dispatch.workers.<kind>", WorkerSettings.class));
         LibrarySetting.ALL.forEach(
                 each -> settings.put(each.name(), each.byDefault().toString()));
-        // The default depends on the application
+        // These defaults depend on the application
+        settings.put("dispatch.cluster.discovery", "");
         settings.put("dispatch.cluster.name", "");
 
         assertThat(documentedSettings("library/reference.md")).containsExactlyInAnyOrderEntriesOf(settings);

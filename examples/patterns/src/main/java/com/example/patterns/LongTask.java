@@ -10,9 +10,6 @@ import org.springframework.util.Assert;
 /**
  * A long task in steps: an audit adds up a ledger, one page in each turn. The state is its progress, and at the end its
  * result.
- *
- * <p>Needs {@code dispatch.workers.audits.await-store=true}, so that even a crash of all instances repeats at most one
- * page.
  */
 @Component
 @Kind("audits")

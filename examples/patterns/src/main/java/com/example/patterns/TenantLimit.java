@@ -29,7 +29,7 @@ import org.springframework.util.StringUtils;
  * A limit by key: each tenant runs at most three exports at once. Exports wait as numbered workers, so the queue of a
  * tenant is just two counters.
  *
- * <p>Needs {@code dispatch.workers.exports.max-attempts} and {@code await-store=true}.
+ * <p>Needs {@code dispatch.workers.exports.max-attempts}.
  */
 @Component
 @Kind("tenants")

@@ -12,9 +12,6 @@ import org.springframework.util.StringUtils;
 
 /**
  * A saga: books a flight, a hotel and a car, or cancels them in reverse order.
- *
- * <p>Needs {@code dispatch.workers.trips.await-store=true}. Otherwise a trip could forget in a crash of all instances
- * that it has begun to cancel.
  */
 @Component
 @Kind("trips")

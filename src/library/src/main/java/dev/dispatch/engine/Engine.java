@@ -246,6 +246,9 @@ public final class Engine implements AopInfrastructureBean {
                     properties,
                     settings.usesApplicationDatabase() ? application.getBeanFactory() : null,
                     failures.get());
+            if (settings.hasDefaultStore()) {
+                store.ifPresent(WorkerStore::requireLasting);
+            }
             if (isIsolated()) {
                 store.ifPresent(WorkerStore::isolate); // it gets no member list, so it waits for no other instance
             } else if (store.isPresent()) {
@@ -385,10 +388,6 @@ public final class Engine implements AopInfrastructureBean {
                 cluster.getLocalMember().getAddress(),
                 cluster.getMembers().size() - 1,
                 store.map(WorkerStore::place).orElse("none"));
-        if (store.isEmpty() && !isIsolated()) {
-            log.warn("Workers are lost when the last instance stops; dispatch.store.type=application keeps them in the "
-                    + "database of the application");
-        }
     }
 
     /**

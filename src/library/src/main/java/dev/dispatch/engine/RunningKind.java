@@ -115,11 +115,6 @@ public final class RunningKind {
         if (hasBean()) {
             NamingStrategyCheck.run(kind, rosters, instances.processes().size() > 1, store);
         }
-        if (kind.settings().awaitStore() && store.isEmpty()) {
-            throw new StartRefusedException(
-                    "dispatch.workers.%s.await-store=true: needs a store; set dispatch.store.type"
-                            .formatted(kind.name()));
-        }
         this.replicas = new ReplicatingClient(
                 kind.name(),
                 rosters,

@@ -5,12 +5,12 @@ package dev.dispatch.worker;
  * name take effect in the order of the calls. {@link Workers#afterTurn} ties the same changes to a turn; the rules for
  * transactions do not apply there.
  *
- * <p>With {@code dispatch.store.type=application} and a transaction on that database, a change survives any crash, and
- * takes effect some milliseconds after the commit. Otherwise a callback makes it after the commit, and a crash in
- * between loses it. If that change fails, Dispatch only logs the failure. Callbacks of different transactions can
- * overtake each other.
+ * <p>If the transaction is on the database of the store, a change survives any crash, and takes effect some
+ * milliseconds after the commit. Otherwise a callback makes it after the commit, and a crash in between loses it. If
+ * that change fails, Dispatch only logs the failure. Callbacks of different transactions can overtake each other.
  *
- * <p>Without a transaction, a change is made at once; if earlier ones of its name still wait, it follows them.
+ * <p>Without a transaction, a change is made at once; if earlier ones of its name still wait, it follows them. A
+ * reactive transaction looks like none, so a method throws instead if the application has a manager for those.
  *
  * <p>A method throws an {@link IllegalArgumentException} if the name, state or message is invalid, and an
  * {@link IllegalStateException} in a read-only transaction. If the database fails, it throws Spring's
@@ -20,14 +20,13 @@ package dev.dispatch.worker;
  * commit, the worker lives only in memory.
  *
  * <p>A change belongs to the innermost transaction on the database of the store, and rolls back with a savepoint. That
- * also holds in a JPA callback such as {@code @PostPersist}. In a reactive transaction, or in a
- * {@code @TransactionalEventListener} after the commit, a change is made as without a transaction. If that listener
- * still holds the write lock of SQLite, a message gets a commit of its own. Outside transactions, the instance's next
- * call for that worker waits up to 2 s for the message. Other changes of the listener block the store for about 2 s.
+ * also holds in a JPA callback such as {@code @PostPersist}. In a {@code @TransactionalEventListener} after the commit,
+ * a change is made as without a transaction. If that listener still holds the write lock of SQLite, a message gets a
+ * commit of its own. Outside transactions, the instance's next call for that worker waits up to 2 s for the message.
+ * Other changes of the listener block the store for about 2 s.
  *
- * <p>In a post-commit listener of Hibernate, a change gets a commit of its own, so a crash between the two commits
- * loses it. In {@code afterCommit()} of a synchronization without JPA, Spring commits nothing more. The change can then
- * be lost, and Dispatch logs an error. Use {@code REQUIRES_NEW} there.
+ * <p>In a post-commit listener of Hibernate, and in {@code afterCommit()} of a synchronization, a change gets a commit
+ * of its own. So a crash between the two commits loses it.
  *
  * <p>A {@code @TransactionalEventListener} still holds the connection after the commit. On SQLite without JPA, it also
  * holds the write lock, because the driver begins the next transaction at once.

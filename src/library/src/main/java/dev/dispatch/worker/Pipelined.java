@@ -23,8 +23,7 @@ import java.lang.annotation.Target;
  *       can also discard a message whose {@code receive} has run.
  * </ul>
  *
- * <p>A worker handles its messages one by one while the kind has a {@code rate} or {@code await-store}, and shortly
- * after a crash.
+ * <p>A worker handles its messages one by one while the kind has a {@code rate}, and shortly after a crash.
  *
  * <p>If a message crashes its instance, it can take one more crash than usual until it becomes a dead letter.
  */

@@ -43,9 +43,9 @@ public final class Schedule {
     }
 
     /**
-     * One turn at this time, or immediately if it is in the past. After a turn, only a later time counts; an update can
-     * set any other. A deploy that changes the time can bring a waiting turn forward, but never postpones or repeats
-     * it.
+     * One turn at this time, or immediately if it is in the past. A new state with another time gives another turn,
+     * even if that time is earlier. A deploy that changes the time can bring a waiting turn forward, but never
+     * postpones or repeats it.
      *
      * <p>A message moves the turn only if the new state gives another time than the former state. So it does not
      * postpone {@code at(now().plus(…))}, and frequent messages cannot keep that turn from running. For an idle
@@ -55,7 +55,7 @@ public final class Schedule {
      * apply a later time, call {@link Workers#update}.
      *
      * <p>The oldest deadline goes first. So a worker with {@code at(createdAt.minus(Duration.ofHours(1)))} passes a
-     * backlog of the last hour. Set such a time by {@code enlist} or {@code update}, and not in a turn.
+     * backlog of the last hour.
      */
     public static Schedule at(Instant time) {
         return new Schedule(At.of(time));

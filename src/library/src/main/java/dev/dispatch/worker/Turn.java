@@ -12,11 +12,10 @@ public interface Turn {
     String name();
 
     /**
-     * A UUID for this turn, for example for the header {@code Idempotency-Key}. It is normally the same in every
-     * attempt.
+     * A UUID for this turn, for example for the header {@code Idempotency-Key}. It is the same in every attempt.
      *
-     * <p>The retry of a scheduled turn gets a new id after {@link Workers#update} or {@link Workers#put} of another
-     * state, or after a message that changes the schedule.
+     * <p>A scheduled turn keeps its id until it succeeds, even if an update or a message changes the state or the
+     * schedule between two attempts. Only {@link Workers#put} of another state begins another turn.
      *
      * <p>The id for a message never changes. It derives from the idempotency key, if there is one.
      */

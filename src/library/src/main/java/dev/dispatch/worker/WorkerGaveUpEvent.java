@@ -4,8 +4,9 @@ package dev.dispatch.worker;
  * An application event: Dispatch has given up on a turn. It is published whenever Dispatch itself pauses a worker.
  *
  * <ul>
- *   <li>The turn has failed {@code max-attempts} times. The worker is paused now, or waits for its next time if it is a
- *       {@link Recurring} job. A kind with a {@link GiveUpHandler} has this event only if the handler fails.
+ *   <li>The turn has failed {@code max-attempts} times. The worker is paused now. A kind with a {@link GiveUpHandler}
+ *       has this event only if the handler fails.
+ *   <li>A {@link Recurring} job has skipped a failing run, and waits for its next time.
  *   <li>An instance has crashed or run out of memory during the turn, three times in a row. The worker is paused now,
  *       even if it is a job.
  * </ul>

@@ -18,8 +18,12 @@ import java.util.stream.Stream;
  * into the heaps. The change may still be made then, but never twice.
  *
  * <p>When a method returns, its change survives the loss of one of several instances. With a store, the database has
- * committed the change by then, so it also survives a crash of all. While the store is away, methods return as soon as
- * the backups have the change. The setting {@code dispatch.store.acknowledge} chooses other rules.
+ * committed the change by then, so it also survives a crash of all. While the store is away, a change is refused,
+ * except in a listener after a commit. The setting {@code dispatch.store.acknowledge} chooses other rules.
+ *
+ * <p>In a writing transaction, {@link #update} and each method that {@link #onCommit} offers throw an
+ * {@link IllegalStateException}, because their change would stay after a rollback. They do not throw in a listener
+ * after the commit, or in the transaction that Spring wraps around a test.
  *
  * <p>A method throws an {@link IllegalArgumentException}, and changes nothing, if a new name is invalid, or if a state
  * or message is too large or would not come back equal from JSON.
@@ -54,18 +58,17 @@ public interface Workers<S> {
      * message changes the state exactly once, or becomes a dead letter. A worker handles the messages that one thread
      * sends by this method in order. A paused worker keeps its messages.
      *
-     * <p>The message is sent even if the caller's transaction or turn fails later, so this method warns once if it is
-     * called there. Use {@link #onCommit} or {@link #afterTurn} instead.
-     *
-     * <p>While the store is away, a message with an idempotency key waits in the mailbox. If its worker does not exist,
-     * the message creates that worker only after the key is checked. If {@link Receiver#initial} returns null, this
-     * method throws a {@link WorkersUnavailableException} instead, because it cannot tell a repeat from an unknown
-     * name.
+     * <p>If the settings accept changes while the store is away, a message with an idempotency key waits in the
+     * mailbox. If its worker does not exist, the message creates that worker only after the key is checked. If
+     * {@link Receiver#initial} returns null, this method throws a {@link WorkersUnavailableException} instead, because
+     * it cannot tell a repeat from an unknown name.
      *
      * @throws NoSuchElementException if there is no such worker, and {@link Receiver#initial} returns null
      * @throws MailboxFullException if the mailbox already has {@code max-messages} messages
      * @throws IllegalArgumentException if the kind does not receive this message, or if the message or its key is
      *     invalid
+     * @throws IllegalStateException if a turn sends a message without an idempotency key, because its retry would
+     *     repeat the message. Use {@link #afterTurn} there
      */
     void send(String name, WorkerMessage<S> message);
 
@@ -128,8 +131,8 @@ public interface Workers<S> {
     OnCommit<S> afterTurn(Turn turn);
 
     /**
-     * Changes that follow the present transaction of Spring. All other methods take effect at once, also if it rolls
-     * back.
+     * Changes that follow the present transaction of Spring. {@link #pause} and {@link #resume} are not among them, and
+     * take effect at once.
      */
     OnCommit<S> onCommit();
 
@@ -209,9 +212,6 @@ public interface Workers<S> {
      *
      * <p>If an update from a turn is refused, the target begins no new turn for one second, so that the caller can
      * retry.
-     *
-     * <p>Do not call this method in a transaction. Its change survives a rollback. It also waits for a running turn,
-     * which may wait for a row that you have locked.
      *
      * @throws NoSuchElementException if there is no such worker
      * @throws UnreadableStateException if its state does not fit the type

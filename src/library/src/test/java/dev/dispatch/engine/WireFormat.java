@@ -191,7 +191,9 @@ public final class WireFormat {
 
     private static Config config(Optional<MembershipService> membership) {
         try (var application = new GenericApplicationContext()) {
-            application.setEnvironment(new MockEnvironment().withProperty("spring.application.version", "1"));
+            application.setEnvironment(new MockEnvironment()
+                    .withProperty("spring.application.version", "1")
+                    .withProperty("dispatch.store.type", "none"));
             application.refresh();
             var settings = new EngineSettings(application);
             return new MemberSetup(application, settings, Mockito.mock(LoggingSystem.class))

@@ -14,6 +14,7 @@ import dev.dispatch.faults.FaultyConnection.Fault;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 
 /** Takes the database away, breaks commits, and sets the database back in time. */
 record DatabaseFaults(Run run, Cluster cluster, Row row) {
@@ -28,19 +29,38 @@ record DatabaseFaults(Run run, Cluster cluster, Row row) {
         }
     }
 
-    /** The database is silent in odd runs, and refuses connections in even ones. */
+    /** Turns and calls wait for the database, and go on when it is back. */
     void loseForAll() throws IOException {
-        long fault = cluster.note("Losing the database");
+        awaitRecovery(withoutDatabase(fault -> {
+            watchOutage(fault, cluster.instances());
+            long acknowledgedAt = cluster.clients().acknowledgedAt(cluster.instances(), fault + Turns.GRACE_MILLIS);
+            row.require(acknowledgedAt == Long.MAX_VALUE, "a call was acknowledged without the database");
+        }));
+        admitNewcomer();
+    }
+
+    /** For instances whose settings let turns and calls go on without the database. */
+    void goOnWithoutDatabase() throws IOException {
+        withoutDatabase(fault -> {
+            awaitGoingOn(fault + Turns.GRACE_MILLIS);
+            run.awaitGoingOn(fault + PAST_DEATH_MILLIS, List.of(cluster.instances()));
+            watchOutage(fault, cluster.instances());
+        });
+        admitNewcomer();
+    }
+
+    /** The database is silent in odd runs, and refuses connections in even ones. Returns when it is back. */
+    private long withoutDatabase(LongConsumer outage) throws IOException {
         if (run.isOdd()) {
             cluster.network().unplug(cluster.databaseHost());
-            watchOutage(fault, cluster.instances());
+            outage.accept(cluster.note("Unplugged the database"));
             cluster.network().plug(cluster.databaseHost());
         } else {
             cluster.database().stop();
-            watchOutage(fault, cluster.instances());
+            outage.accept(cluster.note("Stopped the database"));
             cluster.database().start();
         }
-        admitNewcomer();
+        return cluster.note("The database is back");
     }
 
     /** Only one instance keeps the database. */
@@ -50,17 +70,22 @@ record DatabaseFaults(Run run, Cluster cluster, Row row) {
         watchOutage(cluster.note("Cut the database off from " + victims), victims);
         long healed = cluster.note("Healing");
         cluster.network().heal();
+        awaitRecovery(healed);
         row.add(WHOLE, cluster.awaitWhole() - healed, RECOVERY);
     }
 
     private void watchOutage(long fault, List<Instance> victims) {
-        List<List<Instance>> all = List.of(cluster.instances());
-        run.wentOnAfter(run.awaitGoingOn(fault + Turns.GRACE_MILLIS, all) - fault, NO_PAUSE);
-        run.awaitGoingOn(fault + PAST_DEATH_MILLIS, all);
+        holdUntil(fault + PAST_DEATH_MILLIS);
         for (Instance victim : victims) {
             row.require(victim.members().size() == cluster.instances().size(), "an instance left");
             row.require(!victim.isHealthy(), "health does not show the outage");
         }
+    }
+
+    /** The length of the outage decides the silence, so only the time after it has a limit. */
+    private void awaitRecovery(long healed) {
+        row.add(GOES_ON, run.awaitGoingOn(healed, List.of(cluster.instances())) - healed, RECOVERY);
+        run.allowSilence();
     }
 
     /** The backup has older workers, and a member list with an instance that has been replaced since. */

@@ -17,19 +17,14 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 /** Some rows of {@code bin/measure faults}, without their limits of time. */
 @NeedsNetworks
 class FaultsIT {
-    /**
-     * A starved machine must not add faults of its own. With the defaults, a pause of 5 s would be a freeze. A commit
-     * that takes 2 s would be an outage, in which calls return from memory, and a kill may lose such calls.
-     */
-    private static final String[] SETTINGS = {
-        "--dispatch.cluster.failure-detection=10s", "--dispatch.store.acknowledge=stored"
-    };
+    /** A starved machine must not add faults of its own. With the default, a pause of 5 s would be a freeze. */
+    private static final String[] SETTINGS = {"--dispatch.cluster.failure-detection=10s"};
 
     @Test
     void onlyOneSideActsAndNoChangeIsLost(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path logs) throws IOException {
         List<String> command = new ArrayList<>(InstanceCommand.plain());
         command.addAll(List.of(SETTINGS));
-        Setup undiscovered = Scenario.DEFAULT_DISCOVERY.setups().get(0);
+        Setup undiscovered = Scenario.LOOPBACK_DISCOVERY.setups().get(0);
         try (Cluster cluster = new Cluster(Setup.postgresql(3), command, logs.resolve("faults"));
                 Cluster apart = new Cluster(undiscovered, InstanceCommand.plain(), logs.resolve("discovery"))) {
             cluster.start(3);
@@ -38,7 +33,7 @@ class FaultsIT {
             // This scenario and the splits mostly wait, so they run side by side
             apart.start(1, undiscovered.settings().toArray(String[]::new));
             CompletableFuture<Void> refusal = CompletableFuture.runAsync(
-                    () -> assertSurvives(apart, Scenario.DEFAULT_DISCOVERY), new SimpleAsyncTaskExecutor());
+                    () -> assertSurvives(apart, Scenario.LOOPBACK_DISCOVERY), new SimpleAsyncTaskExecutor());
 
             assertSurvives(cluster, Scenario.CUT_OFF);
             cluster.stop(cluster.instances().subList(0, 1));

@@ -139,7 +139,6 @@ class FullHeapIT {
                         each,
                         SMALL_MAILBOX,
                         "--dispatch.store.type=none",
-                        "--dispatch.cluster.discovery=tcp",
                         "--dispatch.cluster.members=" + host.address(),
                         "--dispatch.cluster.tls=false",
                         "--dispatch.bind-address=" + each.address(),

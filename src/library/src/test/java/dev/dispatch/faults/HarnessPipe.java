@@ -52,9 +52,7 @@ final class HarnessPipe {
                     .properties(
                             "spring.config.name=none",
                             "spring.main.banner-mode=off",
-                            "spring.main.web-application-type=none",
-                            "dispatch.store.type=application",
-                            "dispatch.cluster.discovery=database")
+                            "spring.main.web-application-type=none")
                     .run(arguments));
             report("ready", "");
         } catch (RuntimeException e) {

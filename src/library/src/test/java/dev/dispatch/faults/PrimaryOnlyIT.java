@@ -114,8 +114,7 @@ class PrimaryOnlyIT {
             cluster.open(
                     1,
                     "--pool.connection-timeout=250",
-                    "--pool.data-source-properties." + FaultyDriver.LOGIN_MILLIS + "=350",
-                    "--dispatch.store.acknowledge=stored");
+                    "--pool.data-source-properties." + FaultyDriver.LOGIN_MILLIS + "=350");
             cluster.deposits().startWithKeys(Way.SEND);
 
             cluster.awaitMoreDeposits(20);
@@ -188,7 +187,6 @@ class PrimaryOnlyIT {
 
     private static String[] storeUrl(Cluster cluster, Host second) {
         return new String[] {
-            "--dispatch.store.type=",
             "--dispatch.store.url=" + url(Database.POSTGRESQL, cluster, second),
             "--dispatch.store.username=" + PostgresqlServer.USER,
             "--dispatch.store.password=" + PostgresqlServer.PASSWORD

@@ -41,12 +41,14 @@ enum Scenario {
 
     CONTROL(postgresql(1), Run::plantWrongUpdates),
     POOL_EXHAUSTED(postgresql(3), run -> run.database().exhaustPools()),
+    DATABASE_AWAY_WITHOUT_WAITING(
+            postgresql(3, "--dispatch.store.acknowledge=prefer-stored", "--dispatch.workers.ledgers.await-store=false"),
+            run -> run.database().goOnWithoutDatabase()),
     DATABASE_AND_ONE_LOST(postgresql(3), run -> run.database().loseWithInstance()),
     FAILOVER(postgresql(3), run -> run.database().failOver()),
     PRIMARY_LOST(postgresqlPair(), run -> run.database().losePrimary()),
     PRIMARY_LOST_WITH_STORE_URL(
             postgresqlPair(
-                    "--dispatch.store.type=",
                     "--dispatch.store.url=jdbc:postgresql://${servers}/postgres",
                     "--dispatch.store.username=" + PostgresqlServer.USER,
                     "--dispatch.store.password=" + PostgresqlServer.PASSWORD),
@@ -68,21 +70,25 @@ enum Scenario {
             postgresql(3),
             run -> run.pipelines().during(senders -> run.network().cutOff(true))),
     PIPELINE_CRASH(postgresql(3), run -> run.pipelines().crashInPipeline()),
-    DEFAULT_DISCOVERY(
-            postgresql(1, Scenario.DEFAULT),
-            run -> run.network().refuse(false, "dispatch.cluster.discovery", Scenario.DEFAULT)),
+    LOOPBACK_DISCOVERY(
+            postgresql(1, Scenario.LOOPBACK),
+            run -> run.network().refuse(false, "dispatch.cluster.discovery", Scenario.LOOPBACK)),
     FIREWALLED(postgresql(2), run -> run.network().refuse(true, "port " + Network.MEMBER_PORT)),
     OTHER_KEY(postgresql(2), run -> run.network().refuseOtherKey()),
     NO_TLS(
             postgresql(2, Scenario.PASSWORD),
-            run -> run.network().refuse(false, "dispatch.cluster.tls", Scenario.PLAIN, Scenario.PASSWORD)),
+            run -> run.network()
+                    .refuse(false, "dispatch.cluster.tls", Scenario.IN_DATABASE, Scenario.PLAIN, Scenario.PASSWORD)),
     CAPTURE(postgresql(2), run -> run.network().capture(false)),
     CAPTURE_WITHOUT_TLS(
-            postgresql(2, Scenario.PLAIN, Scenario.PASSWORD),
+            postgresql(2, Scenario.IN_DATABASE, Scenario.PLAIN, Scenario.PASSWORD),
             run -> run.network().capture(true));
 
-    private static final String DEFAULT = "--dispatch.cluster.discovery=tcp";
+    private static final String LOOPBACK = "--dispatch.cluster.discovery=tcp";
     private static final String PLAIN = "--dispatch.cluster.tls=false";
+
+    /** No default without TLS. */
+    private static final String IN_DATABASE = "--dispatch.cluster.discovery=database";
 
     /** Required without TLS. */
     private static final String PASSWORD = "--dispatch.password=open-sesame-now";

@@ -48,13 +48,9 @@ record Setup(Database database, int instances, List<String> settings) {
         return new Setup(Database.POSTGRESQL, instances, List.of(settings));
     }
 
-    /** Three instances, whose calls are durable or fail. A setting can name both hosts as <code>${servers}</code>. */
+    /** Three instances. A setting can name both hosts as <code>${servers}</code>. */
     static Setup postgresqlPair(String... settings) {
-        return new Setup(
-                Database.POSTGRESQL_PAIR,
-                3,
-                Stream.concat(Stream.of("--dispatch.store.acknowledge=stored"), Stream.of(settings))
-                        .toList());
+        return new Setup(Database.POSTGRESQL_PAIR, 3, List.of(settings));
     }
 
     String title() {

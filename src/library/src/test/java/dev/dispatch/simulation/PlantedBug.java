@@ -202,7 +202,7 @@ enum PlantedBug {
                 update.enlistedAt(),
                 worker == null ? 0 : WorkerEntry.of(worker).revision(),
                 update.state(),
-                update.isEqual(),
+                update.keepsTurnId(),
                 update.next(),
                 update.now());
     }

@@ -82,14 +82,17 @@ final class SaveChecker {
                 () -> describe(old) + " became " + describe(row));
     }
 
-    /** A turn waits for the store with {@code await-store}, and together with the call that has set its state. */
-    void began(String name, Origin state) {
+    /**
+     * Each attempt waits for the store together with the call that has set its state. With {@code await-store}, a turn
+     * also waits for the result of the last one.
+     */
+    void began(String name, Origin state, boolean followsTurn) {
         // A message or a row of the outbox creates a receiver without waiting
         boolean isOfCall = state.token() == null && (state.parent() != null || !SimulatedReceivers.has(name));
         boolean callWaits =
                 world.scenario.mode() == Scenario.Mode.STORED || world.scenario.mode() == Scenario.Mode.PREFER_STORED;
-        boolean mustWait =
-                world.scenario.settings().awaitStore() || (callWaits && isOfCall && world.outageReportedAt == 0);
+        boolean mustWait = (followsTurn && world.scenario.settings().awaitStore())
+                || (callWaits && isOfCall && world.outageReportedAt == 0);
         world.require(Invariant.TURN_AWAITS_THE_STORE, !mustWait || stored.contains(state.stamp()), state::toString);
     }
 

@@ -270,6 +270,11 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
     }
 
     @Override
+    public boolean isSilent() {
+        return loop.isSilent();
+    }
+
+    @Override
     public boolean contains(String kind, String name, String key, long now) {
         String outage = loop.outage();
         if (outage != null) {

@@ -70,11 +70,6 @@ final class SimulatedWorkers {
      */
     record Origin(
             int stamp, @Nullable Origin parent, @Nullable Long token, long at, long dueAt, long nextCronAt) {
-        /** The stamp of the latest state that an update has made; -1 if none has. */
-        int lastUpdate() {
-            return parent == null ? -1 : token == null ? stamp : parent.lastUpdate();
-        }
-
         /** The stamp of the state with which the worker was enlisted. */
         int first() {
             return parent == null ? stamp : parent.first();

@@ -158,11 +158,9 @@ final class TurnChecker {
         if (!world.isPipelined || !state.isFrom(TurnInternals.token(turn))) { // a pipeline runs ahead of its commits
             committed.computeIfAbsent(name, key -> new ArrayList<>()).add(state);
         }
-        world.saves.began(name, state);
+        world.saves.began(name, state, message == null && worker.turns() > 0);
         String id = turn.id();
-        String payload = message != null
-                ? message.identity
-                : name + "/" + worker.enlistedAt() + "/" + worker.turns() + "/" + state.lastUpdate();
+        String payload = message != null ? message.identity : name + "/" + worker.enlistedAt() + "/" + worker.turns();
         world.require(
                 Invariant.RETRY_KEEPS_ITS_ID,
                 id.equals(idOfTurn.computeIfAbsent(payload, key -> id))

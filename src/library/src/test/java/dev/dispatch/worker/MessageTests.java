@@ -176,6 +176,23 @@ class MessageTests {
     }
 
     @Test
+    void failingTurnKeepsItsIdIfAMessageChangesTheSchedule() {
+        List<String> ids = new ArrayList<>();
+        notebook.schedule = state -> Schedule.at(Notebook.START.plusSeconds(state.length()));
+        notebook.actions.put(".", turn -> {
+            ids.add(turn.id());
+            Notebook.fail(turn);
+        });
+        notes.enlist("Ada", "");
+        notes.pass(Duration.ZERO);
+
+        send("Ada", "a");
+        notes.pass(Duration.ofSeconds(1));
+
+        assertThat(ids).hasSize(2).containsOnly(ids.get(0));
+    }
+
+    @Test
     void messageRunsNoTurnAgainUnlessItMovesTheTurnOrChangesTheSchedule() {
         notebook.schedule =
                 state -> state.endsWith("s") ? Schedule.at(Notebook.START.plus(Duration.ofDays(3))) : Schedule.once();
@@ -347,20 +364,6 @@ class MessageTests {
         transactions.setReadOnly(true);
         transactions.executeWithoutResult(
                 status -> assertThat(notes.call("Bob", new Note("b"))).isEqualTo("b"));
-    }
-
-    @Test
-    void sendWarnsOnceInATurnAndOnceInATransaction(CapturedOutput log) {
-        notebook.actions.put("s", turn -> send("Bob", "ab"));
-        send("Ada", "s");
-        transactions.executeWithoutResult(status -> notes.onCommit().send("Ada", new Note("a")));
-        assertThat(log).doesNotContain("send of test");
-
-        transactions.executeWithoutResult(status -> send("Bob", "cd"));
-        assertThat(read("Bob")).isEqualTo("cdab");
-        assertThat(log)
-                .containsOnlyOnce("call afterTurn(turn).send instead")
-                .containsOnlyOnce("call onCommit().send instead");
     }
 
     @Test

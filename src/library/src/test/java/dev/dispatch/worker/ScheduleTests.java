@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -274,7 +274,7 @@ class ScheduleTests {
             mails.put("Ada", new Mail(new LinkedHashSet<>(to), START));
             mails.pass(Duration.ZERO);
         }
-        mails.update("Ada", mail -> new Mail(mail.to(), START.plusSeconds(1)));
+        mails.put("Ada", new Mail(Set.of("a", "b"), START.plusSeconds(1)));
         mails.pass(Duration.ZERO);
 
         assertThat(ids).hasSize(3).startsWith(ids.get(0), ids.get(0)).containsOnlyOnce(ids.get(2));
@@ -288,14 +288,28 @@ class ScheduleTests {
                 .withMessageStartingWith("'Ada' (test): The interval must be");
     }
 
+    @ParameterizedTest
+    @MethodSource("schedules")
+    void failingTurnKeepsItsIdAfterAnUpdate(Schedule updated) {
+        schedule = state -> state.equals("first") ? Schedule.at(START) : updated;
+        TestWorkers<String> workers = enlistAda(START);
+        work = (state, turn) -> failFor(ofDays(1), turn);
+        workers.pass(Duration.ZERO);
+
+        workers.update("Ada", state -> "another address");
+        workers.run("Ada");
+        workers.pass(Duration.ZERO);
+
+        assertThat(ids).hasSize(2).containsOnly(ids.get(0));
+    }
+
     @Test
-    void idOfAFailingTurnChangesOnlyWithItsState() {
+    void putOfAnotherStateBeginsAnotherTurn() {
         TestWorkers<String> workers = enlistAda(START, Schedule.at(START));
         work = (state, turn) -> failFor(ofDays(1), turn);
-        for (UnaryOperator<String> change :
-                List.<UnaryOperator<String>>of(same -> same, state -> "second", state -> "first")) {
+        for (String state : List.of("first", "second", "first")) {
             workers.pass(Duration.ZERO);
-            workers.update("Ada", change);
+            workers.put("Ada", state);
         }
         workers.pass(ofSeconds(1));
 
@@ -303,6 +317,47 @@ class ScheduleTests {
         assertThat(ids.get(1)).isEqualTo(ids.get(0));
         assertThat(ids.subList(1, 4)).doesNotHaveDuplicates();
         assertThat(ids.get(4)).isEqualTo(ids.get(3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-86_400_000, -1, 1, 86_400_000})
+    void stateWithAnotherTimeGivesAnotherTurn(long millis) {
+        TestWorkers<Integer> orders = orders(step -> step == 0 ? START : START.plusMillis(millis));
+
+        orders.pass(ofDays(2));
+
+        assertThat(turns).containsExactly(START, START.plusMillis(millis));
+    }
+
+    @Test
+    void newTimeGivesATurnEvenIfAnExtraTurnWasDueAtThatTime() {
+        TestWorkers<Integer> orders = orders(step -> step == 0 ? START.plus(ofDays(1)) : START);
+
+        orders.run("Ada");
+        orders.pass(ofDays(2));
+
+        assertThat(turns).containsExactly(START, START);
+    }
+
+    /** Each turn moves the order to its next step. */
+    private TestWorkers<Integer> orders(Function<Integer, Instant> timeOfStep) {
+        TestWorkers<Integer> orders = new TestWorkers<>(
+                new Worker<>() {
+                    @Override
+                    public Integer turn(Integer step, Turn turn) {
+                        turns.add(turn.dueAt());
+                        return step + 1;
+                    }
+
+                    @Override
+                    public Schedule schedule(Integer step) {
+                        return Schedule.at(timeOfStep.apply(step));
+                    }
+                },
+                Integer.class,
+                START);
+        orders.enlist("Ada", 0);
+        return orders;
     }
 
     @Test

@@ -39,7 +39,7 @@ class StarterIT {
     /** What Dispatch and the workers of the host may add to its inventory. */
     private static final String OWN = "bean (counter\\w*|scopedTarget.counter): .*|bean .*: \\w+ dev\\.dispatch\\..*"
             + "|bean dispatchWorkersRoutes: .*|(logger|clock) dev\\.dispatch\\..*"
-            + "|system property dispatch\\.web\\.local: true"; // which the test sets
+            + "|system property dispatch\\.(web\\.local: true|store\\.type: none)"; // which the test sets
 
     @TempDir
     static Path folder;
@@ -101,6 +101,14 @@ class StarterIT {
     }
 
     @Test
+    void applicationWithoutADatabaseIsRefusedInOneLine() throws Exception {
+        assertThat(Program.java(folder, arguments(classPath(Host.MINIMAL, With.STARTER)))
+                        .awaitExit(1))
+                .contains("The application has no DataSource bean", "dispatch.store.type=none")
+                .doesNotContain("\tat ");
+    }
+
+    @Test
     void allVersionsOfSpringBoot4ShareOneCluster() throws IOException {
         List<Program> instances = new ArrayList<>();
         for (Host host : List.of(Host.CACHE_API, Host.OWN_HAZELCAST, Host.MINIMAL)) {
@@ -150,7 +158,19 @@ class StarterIT {
         String classPath = classPath(Host.MINIMAL, With.STARTER) + File.pathSeparator + generated;
         String to = generated.toString();
         String processor = "org.springframework.boot.SpringApplicationAotProcessor";
-        Program.java(folder, List.of("-cp", classPath, processor, MAIN, to, to, to, "com.example", "host"))
+        Program.java(
+                        folder,
+                        List.of(
+                                "-Ddispatch.store.type=none",
+                                "-cp",
+                                classPath,
+                                processor,
+                                MAIN,
+                                to,
+                                to,
+                                to,
+                                "com.example",
+                                "host"))
                 .awaitExit(0);
         Builds.compile(generated, classPath, generated);
 
@@ -224,8 +244,16 @@ class StarterIT {
     }
 
     private Program start(String classPath, String... flags) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of(flags));
-        arguments.addAll(List.of(
+        List<String> arguments = new ArrayList<>(List.of("-Ddispatch.store.type=none"));
+        arguments.addAll(List.of(flags));
+        arguments.addAll(arguments(classPath));
+        Program program = Program.java(folder, arguments);
+        programs.add(program);
+        return program;
+    }
+
+    private List<String> arguments(String classPath) {
+        return List.of(
                 "-cp",
                 classPath,
                 MAIN,
@@ -234,11 +262,7 @@ class StarterIT {
                 "--spring.cache.cache-names=pets",
                 "--management.endpoint.health.show-details=always",
                 "--dispatch.cluster.name=host-" + ports,
-                "--dispatch.cluster.port=" + ports));
-
-        Program program = Program.java(folder, arguments);
-        programs.add(program);
-        return program;
+                "--dispatch.cluster.port=" + ports);
     }
 
     private int port(int program) {

@@ -38,8 +38,6 @@ final class StoredApplication implements AutoCloseable {
                 "--spring.datasource.url=" + database,
                 "--spring.datasource.username=" + PostgresqlServer.USER,
                 "--spring.datasource.password=" + PostgresqlServer.PASSWORD,
-                "--dispatch.store.type=application",
-                "--dispatch.cluster.discovery=database",
                 "--dispatch.bind-address=127.0.0.1",
                 "--dispatch.cluster.port=" + (httpPort + 1)));
         arguments.addAll(List.of(more));

@@ -34,7 +34,9 @@ public record WorkerQuery(
             PAUSED,
             /** Paused because the turn has used up its attempts. */
             GAVE_UP,
-            HAS_MESSAGES
+            HAS_MESSAGES,
+            /** Its schedule gives no next turn. */
+            UNSCHEDULED
         }
 
         /** Whether this filter reads the states, which takes too long to ask all rosters at once. */

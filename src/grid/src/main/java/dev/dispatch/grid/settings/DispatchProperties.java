@@ -151,7 +151,7 @@ public record DispatchProperties(
             @Nullable String url,
             @Nullable String username,
             @Nullable String password,
-            @DefaultValue("prefer-stored") Acknowledge acknowledge,
+            @DefaultValue("stored") Acknowledge acknowledge,
             @Nullable String dataSource,
             @DefaultValue("true") boolean initializeSchema) {
 

@@ -34,7 +34,7 @@ public final class InvalidSettingsException extends StartRefusedException {
     /** A setting that breaks a rule; {@code value} is null if it does not matter. */
     record Violation(String property, @Nullable Object value, String rule) {
         Violation {
-            value = SECRETS.contains(property) ? "***" : value;
+            value = value != null && SECRETS.contains(property) ? "***" : value;
         }
     }
 

@@ -17,6 +17,7 @@ import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
+import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
 import dev.dispatch.engine.store.outbox.writer.OutboxWriter;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -104,7 +105,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
         return kind;
     }
 
-    /** Makes the next change of {@code onCommit()} without a transaction warn, because it may be in a reactive one. */
+    /** Makes {@code onCommit()} refuse a change without a transaction, because it may be in a reactive one. */
     public void expectReactiveTransactions() {
         workers.onCommit.expectReactiveTransactions();
     }
@@ -112,8 +113,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
     /** Accepts calls from now on. */
     public void open(ReplicatingClient client, Context context) {
         Optional<WorkerStore> store = context.store();
-        boolean needsStore =
-                kind.settings().awaitStore() || client.properties().store().acknowledge() == Acknowledge.STORED;
+        boolean needsStore = client.properties().store().acknowledge() == Acknowledge.STORED;
         open = new Open(
                 context,
                 client,
@@ -174,7 +174,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
         try {
             ReplicatingClient cluster = accepting().cluster();
             cluster.gate().requireNotSuspended();
-            return cluster.change(commands);
+            return CurrentTransaction.isCompleted() ? cluster.changeAfterCommit(commands) : cluster.change(commands);
         } finally {
             changes.readLock().unlock();
         }

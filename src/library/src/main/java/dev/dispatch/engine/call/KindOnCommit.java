@@ -22,14 +22,14 @@ final class KindOnCommit<S> extends DeferredChanges<S> {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final AtomicBoolean hasWarnedOfCallback = new AtomicBoolean();
-    private final AtomicBoolean warnsOfReactiveTransactions = new AtomicBoolean();
+    private volatile boolean expectsReactiveTransactions;
 
     KindOnCommit(KindWorkers<S> workers) {
         super(workers);
     }
 
     void expectReactiveTransactions() {
-        warnsOfReactiveTransactions.set(true);
+        expectsReactiveTransactions = true;
     }
 
     /** Keeps a plain call from overtaking the {@link ListenerRows} of its worker. The call itself checks the name. */
@@ -60,10 +60,10 @@ final class KindOnCommit<S> extends DeferredChanges<S> {
         }
         workers.rosters.requireOpen();
         if (!isFollowed) {
-            if (warnsOfReactiveTransactions.compareAndSet(true, false)) {
-                log.warn(
-                        "onCommit() of {} found no transaction, and cannot see a reactive one; its change takes effect at once, even if a reactive transaction rolls back",
-                        kind);
+            if (expectsReactiveTransactions && !CurrentTransaction.isCompleted()) {
+                throw new IllegalStateException(
+                        "onCommit() of %s has found no transaction, and cannot follow a reactive one; call the plain operation after the commit"
+                                .formatted(kind));
             }
             if (writer == null || !writer.addBehindOthers(row)) {
                 plainCall.run();

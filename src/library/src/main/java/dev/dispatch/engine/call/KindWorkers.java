@@ -92,7 +92,7 @@ public class KindWorkers<S> implements Workers<S> {
     final KindOnCommit<S> onCommit;
 
     private final WorkerKind<S> kind;
-    private final RollbackWarnings rollbacks;
+    private final RollbackCheck rollbacks;
     private final FailureLog fullMailboxes;
 
     @SuppressWarnings("this-escape") // KindOnCommit only stores the reference
@@ -104,7 +104,7 @@ public class KindWorkers<S> implements Workers<S> {
         this.updater = new StateUpdater<>(encoder, rosters, clock);
         this.onCommit = new KindOnCommit<>(this);
         this.watches = new Watches(kind.name(), rosters, rosters::pollWatches);
-        this.rollbacks = new RollbackWarnings(kind.name());
+        this.rollbacks = new RollbackCheck(kind.name());
         this.fullMailboxes = new FailureLog(
                 kind.name(),
                 "The mailbox of",
@@ -121,7 +121,7 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public long enlist(Map<String, S> states) {
-        rollbacks.check("enlist");
+        rollbacks.requireNoTransaction("enlist");
         states.keySet().forEach(onCommit::awaitListeners);
         return enlistInChunks(states);
     }
@@ -220,9 +220,10 @@ public class KindWorkers<S> implements Workers<S> {
     /** Returns when the message is safe in the mailbox. The worker receives it later. */
     @Override
     public void send(String name, WorkerMessage<S> message) {
-        rollbacks.checkSend();
+        Message encoded = encoder.newMessage(name, message, clock.millis(), null);
+        rollbacks.checkSend(encoded.key() != null);
         onCommit.awaitListeners(name);
-        deliver(encoder.newMessage(name, message, clock.millis(), null));
+        deliver(encoded);
     }
 
     /**
@@ -365,7 +366,7 @@ public class KindWorkers<S> implements Workers<S> {
     /** Reads the state, and replaces it by a compare-and-set between two turns. */
     @Override
     public S update(String name, UnaryOperator<S> change) {
-        rollbacks.check("update");
+        rollbacks.requireNoTransaction("update", "send");
         onCommit.awaitListeners(name);
         return updater.update(name, change);
     }
@@ -373,32 +374,30 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public void put(String name, S state) {
         byte[] json = encoder.encode(name, state);
-        rollbacks.check("put");
+        rollbacks.requireNoTransaction("put");
         onCommit.awaitListeners(name);
         updater.put(name, state, json, () -> enlistInChunks(Map.of(name, state)) > 0);
     }
 
     @Override
     public boolean run(String name) {
-        rollbacks.check("run");
+        rollbacks.requireNoTransaction("run");
         return control(name, CommandHandler.Control.RUN);
     }
 
     @Override
     public boolean pause(String name) {
-        rollbacks.check("pause");
         return control(name, CommandHandler.Control.PAUSE);
     }
 
     @Override
     public boolean resume(String name) {
-        rollbacks.check("resume");
         return control(name, CommandHandler.Control.RESUME);
     }
 
     @Override
     public boolean terminate(String name) {
-        rollbacks.check("terminate");
+        rollbacks.requireNoTransaction("terminate");
         onCommit.awaitListeners(name);
         return rosters.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0;
     }

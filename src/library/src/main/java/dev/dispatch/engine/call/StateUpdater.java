@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -68,7 +69,7 @@ final class StateUpdater<S> {
             S state = Objects.requireNonNull(
                     change.apply(before.state()), "The update returned null instead of the new state");
             after.set(state);
-            return replace(worker, deadline, state, encoder.encode(name, state, before));
+            return replace(worker, commands.forUpdate(worker, deadline, state, encoder.encode(name, state, before)));
         });
         return Objects.requireNonNull(after.get());
     }
@@ -79,7 +80,7 @@ final class StateUpdater<S> {
             if (worker == null) {
                 return enlist.getAsBoolean() ? CommandHandler.UpdateResult.MADE : CommandHandler.UpdateResult.OUTDATED;
             }
-            return replace(worker, commands.deadline(worker), state, json);
+            return replace(worker, commands.forPut(UUID.randomUUID(), worker, state, json));
         });
     }
 
@@ -92,7 +93,8 @@ final class StateUpdater<S> {
             throw new IllegalArgumentException(
                     "The state has no schedule: " + CauseChain.of(e).message(), e);
         }
-        return replace(worker, commands.deadline(worker), edited.state(), kind.write(edited.state(), edited));
+        byte[] written = kind.write(edited.state(), edited);
+        return replace(worker, commands.forUpdate(worker, commands.deadline(worker), edited.state(), written));
     }
 
     /** Throws if a {@code put} from this thread would fail because both this thread and the worker are in a turn. */
@@ -103,9 +105,8 @@ final class StateUpdater<S> {
         }
     }
 
-    private CommandHandler.UpdateResult replace(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
-        rosters.reserve(HeapRegions.growth(WorkerEntry.of(worker).state(), json));
-        WorkerCommand.UpdateWorker update = commands.forState(worker, before, state, json);
+    private CommandHandler.UpdateResult replace(WorkerSnapshot worker, WorkerCommand.UpdateWorker update) {
+        rosters.reserve(HeapRegions.growth(WorkerEntry.of(worker).state(), update.state()));
         return CommandHandler.UpdateResult.values()[rosters.change(worker.name(), update)];
     }
 

@@ -20,17 +20,24 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    /** The command that gives a worker a new state. It fails if the worker has changed since this snapshot. */
-    WorkerCommand.UpdateWorker forState(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
-        return forState(UUID.randomUUID(), worker, before, state, json);
+    /**
+     * The command for a change that builds on the present state. The turn keeps its id, because a failed attempt may
+     * have had its side effect. Like each command here, it fails if the worker has changed since this snapshot.
+     */
+    WorkerCommand.UpdateWorker forUpdate(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
+        return command(UUID.randomUUID(), worker, json, true, next(worker, before, state));
     }
 
-    private WorkerCommand.UpdateWorker forState(UUID id, WorkerSnapshot worker, Deadline before, S state, byte[] json) {
+    /** The command for a {@code put}, which begins another turn unless its state is equal. */
+    WorkerCommand.UpdateWorker forPut(UUID id, WorkerSnapshot worker, S state, byte[] json) {
         WorkerEntry entry = WorkerEntry.of(worker);
         boolean isEqual =
                 (entry.isFailing() || entry.crashes() > 0) && kind.codec().isEqual(state, entry.state());
-        return command(
-                id, worker, json, isEqual, kind.timing(state).afterUpdate(before, entry.lastDueAt(), clock.millis()));
+        return command(id, worker, json, isEqual, next(worker, deadline(worker), state));
+    }
+
+    private Deadline next(WorkerSnapshot worker, Deadline before, S state) {
+        return kind.timing(state).afterUpdate(before, WorkerEntry.of(worker).lastDueAt(), clock.millis());
     }
 
     /**
@@ -40,12 +47,8 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
     WorkerCommand.UpdateWorker forOutboxRow(WorkerSnapshot worker, NewWorker row) {
         byte[] json = row.state();
         try {
-            return forState(
-                    ProcessedCommands.NO_ID,
-                    worker,
-                    deadline(worker),
-                    kind.codec().read(json).state(),
-                    json);
+            return forPut(
+                    ProcessedCommands.NO_ID, worker, kind.codec().read(json).state(), json);
         } catch (RuntimeException e) {
             log.debug("{} ({}) gets the deadline of a new worker", worker.name(), kind.name(), e);
             return command(ProcessedCommands.NO_ID, worker, json, false, row.next());
@@ -75,14 +78,14 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
     }
 
     private WorkerCommand.UpdateWorker command(
-            UUID id, WorkerSnapshot worker, byte[] json, boolean isEqual, Deadline next) {
+            UUID id, WorkerSnapshot worker, byte[] json, boolean keepsTurnId, Deadline next) {
         return new WorkerCommand.UpdateWorker(
                 id,
                 worker.name(),
                 worker.enlistedAt(),
                 WorkerEntry.of(worker).revision(),
                 json,
-                isEqual,
+                keepsTurnId,
                 next,
                 clock.millis());
     }

@@ -8,6 +8,7 @@ import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.RetryingClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.roster.CallTimes;
+import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -55,6 +56,7 @@ final class CommandDelivery {
 
     private final ReplicatingClient client;
     private final Acknowledgments acknowledgments;
+    private final Acknowledge rule;
     private final int key;
     private final RosterCommand<Integer> command;
     private final long deadline;
@@ -83,9 +85,14 @@ final class CommandDelivery {
     private volatile boolean awaitsSave;
 
     CommandDelivery(
-            ReplicatingClient client, Acknowledgments acknowledgments, int key, RosterCommand<Integer> command) {
+            ReplicatingClient client,
+            Acknowledgments acknowledgments,
+            Acknowledge rule,
+            int key,
+            RosterCommand<Integer> command) {
         this.client = client;
         this.acknowledgments = acknowledgments;
+        this.rule = rule;
         this.key = key;
         this.command = command;
         this.deadline = client.instances().clusterTime() + CallTimes.DEADLINE.toMillis();
@@ -113,7 +120,7 @@ final class CommandDelivery {
         DurableCommand copy = new DurableCommand(new DurableCommand.Request(
                 client.kind,
                 command,
-                client.properties().store().acknowledge(),
+                rule,
                 load,
                 deadline,
                 permit.since(),

@@ -13,6 +13,7 @@ import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -30,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * Carries the commands and queries of one kind to the owners of its rosters, and retries them. Thread-safe.
  *
  * <p>A change returns when the backups have it. With a store, it also waits for its save, as far as
- * {@code dispatch.store.acknowledge} asks for that. The default is {@code prefer-stored}, because applications rely on
- * changes that succeed during an outage. Such a change returns only after all listed instances have answered a ping.
- * Otherwise a cut-off instance could still reach the database, and go on without the change.
+ * {@code dispatch.store.acknowledge} asks for that. With {@code prefer-stored}, a change also succeeds during an
+ * outage, but only after all listed instances have answered a ping. Otherwise a cut-off instance could still reach the
+ * database, and go on without the change.
  *
  * <p>A long save does not count as an outage. Otherwise changes would return before they are saved.
  */
@@ -68,8 +69,21 @@ public class ReplicatingClient extends RetryingClient {
 
     @Override
     public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+        return change(commands, properties().store().acknowledge());
+    }
+
+    /**
+     * Makes a change whose caller cannot roll back. A refusal would lose it, so an outage of the store does not refuse
+     * it.
+     */
+    public int changeAfterCommit(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+        Acknowledge rule = properties().store().acknowledge();
+        return change(commands, rule == Acknowledge.STORED ? Acknowledge.PREFER_STORED : rule);
+    }
+
+    private int change(Map<Integer, ? extends RosterCommand<Integer>> commands, Acknowledge rule) {
         if (acknowledgments != null) {
-            return changeDurably(commands, acknowledgments);
+            return changeDurably(commands, rule, acknowledgments);
         }
         return this.<Integer>deliver(commands, MemoryCommand::new, nanoTime().getAsLong(), gate().admitChange())
                 .values()
@@ -79,12 +93,13 @@ public class ReplicatingClient extends RetryingClient {
     }
 
     /** Sends all commands at once, and repeats each one until it is acknowledged, or the time is up. */
-    private int changeDurably(Map<Integer, ? extends RosterCommand<Integer>> commands, Acknowledgments saves) {
+    private int changeDurably(
+            Map<Integer, ? extends RosterCommand<Integer>> commands, Acknowledge rule, Acknowledgments saves) {
         long start = nanoTime().getAsLong();
         Permit permit = awaitPermit(start);
         gate().admitChange();
         List<CommandDelivery> all = new ArrayList<>();
-        commands.forEach((key, command) -> all.add(new CommandDelivery(this, saves, key, command)));
+        commands.forEach((key, command) -> all.add(new CommandDelivery(this, saves, rule, key, command)));
         try {
             all.forEach(delivery -> delivery.sendIfDue(permit));
             await(all, start);

@@ -66,8 +66,8 @@ public record KindLookup(
         }
         checkJsonText("state", state);
         Assert.isTrue(
-                status == null || status.matches("failing|running|overdue|paused|gave-up|has-messages"),
-                "status must be failing, running, overdue, paused, gave-up or has-messages, or ended in a list; not '"
+                status == null || status.matches("failing|running|overdue|paused|gave-up|has-messages|unscheduled"),
+                "status must be failing, running, overdue, paused, gave-up, has-messages or unscheduled, or ended in a list; not '"
                         + status + "'");
         Assert.isTrue(cause == null || status == null || status.equals("failing"), "Only failing workers have a cause");
         Assert.isTrue(

@@ -113,8 +113,7 @@ public final class CommandHandler {
      *
      * @param enlistedAt identifies the worker that the caller has read, among workers of the same name
      * @param revision the {@link WorkerEntry#revision} that the caller has read
-     * @param isEqual whether the new state equals the present one, even if their bytes differ; the turn then keeps its
-     *     id
+     * @param keepsTurnId whether the next attempt has the id of the last one, even if the state differs
      */
     public UpdateResult update(
             UUID command,
@@ -122,7 +121,7 @@ public final class CommandHandler {
             long enlistedAt,
             long revision,
             byte[] state,
-            boolean isEqual,
+            boolean keepsTurnId,
             Deadline next,
             long now) {
         UpdateResult answer = checkUpdate(command, name, enlistedAt, revision, now);
@@ -133,7 +132,7 @@ public final class CommandHandler {
         WorkerEntry entry = workers.entry(slot);
         deferWakeUp(now);
         recordWaitIfOverdue(slot, now);
-        lifecycle.update(slot, entry, state, isEqual, next, now);
+        lifecycle.update(slot, entry, state, keepsTurnId, next, now);
         mail.keepWorker(name);
         return remember(command, UpdateResult.MADE);
     }

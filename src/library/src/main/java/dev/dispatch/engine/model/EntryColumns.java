@@ -145,6 +145,7 @@ final class EntryColumns extends WorkerColumns {
             case PAUSED -> entry != null && entry.paused();
             case GAVE_UP -> entry != null && entry.hasGivenUp();
             case HAS_MESSAGES -> firstMessage(slot) != null;
+            case UNSCHEDULED -> nextTurnAt[slot] == Roster.NEVER;
             case FAILING ->
                 entry != null
                         && entry.failure() != null

@@ -221,7 +221,7 @@ final class ExchangeHandler {
                 String name = workers.name[slot];
                 WorkerEntry entry = workers.entry(slot);
                 Envelope message = nextMessage(slot, request, now);
-                boolean isUnsaved = checkUnsaved(name, message);
+                boolean isUnsaved = checkUnsaved(slot, message);
                 boolean isBlocked = isUnsaved
                         || attempts.hasOrphan(name)
                         || (request.onlyCalled()
@@ -277,17 +277,26 @@ final class ExchangeHandler {
             long messageAt = Objects.requireNonNull(workers.firstMessage(slot)).dueAt();
             boolean isBlocked = workers.dueAt(slot) > now
                     || attempts.hasOrphan(name)
-                    || checkUnsaved(name, nextMessage(slot, request, now));
+                    || checkUnsaved(slot, nextMessage(slot, request, now));
             return isBlocked && messageAt <= now ? now + RECHECK_MILLIS : messageAt;
         }
 
         /** Returns whether the next attempt of a worker waits for the store, and notes that for the answer. */
-        private boolean checkUnsaved(String name, @Nullable Envelope message) {
+        private boolean checkUnsaved(int slot, @Nullable Envelope message) {
+            String name = workers.name[slot];
             boolean isUnsaved = (message != null && mustWait(message, request))
                     || (request.awaitsCalls() && (changes.isAwaited(name) || changes.isBehindWith(name)))
-                    || (request.awaitsStore() && changes.isUnsaved(name));
+                    || (message == null && awaitsLastTurn(slot));
             awaitsSave |= isUnsaved;
             return isUnsaved;
+        }
+
+        /**
+         * The id of a turn comes from the number of earlier turns. If a crash lost two of them, a later period would
+         * get a used id. A message has an id of its own, so it need not wait.
+         */
+        private boolean awaitsLastTurn(int slot) {
+            return request.awaitsStore() && workers.turns[slot] > 0 && changes.isUnsaved(workers.name[slot]);
         }
 
         private void begin(int slot, WorkerEntry entry, @Nullable Envelope message) {
@@ -343,7 +352,7 @@ final class ExchangeHandler {
     /** Whether a message waits for the store. Only its own arrival counts, so later sends do not delay it. */
     private boolean mustWait(Envelope message, Request request) {
         UnsavedMail.Change arrival = changes.unsavedArrival(message);
-        return arrival != null && (request.awaitsStore() || (request.awaitsCalls() && arrival.isAwaited()));
+        return arrival != null && request.awaitsCalls() && arrival.isAwaited();
     }
 
     /** Whether the due turn of a worker has recently had to wait for the save of a command. */

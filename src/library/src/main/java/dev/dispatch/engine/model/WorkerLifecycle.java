@@ -296,7 +296,7 @@ final class WorkerLifecycle {
      * calls this method after it has updated the mailbox and made the reply, and then asks for a save at once. With a
      * store, the caller of {@code Workers.call} waits for that save.
      *
-     * <p>The scheduled turn keeps its time, its id and its backoff, unless the message has moved that turn.
+     * <p>The scheduled turn keeps its id. It also keeps its time and its backoff, unless the message has moved it.
      */
     void receive(int slot, WorkerEntry entry, TurnResult result, long now) {
         EntryBuilder next = afterResult(entry, result, now);
@@ -306,7 +306,6 @@ final class WorkerLifecycle {
         if (result.outcome() == TurnResult.Outcome.COMPLETED && !result.next().equals(entry.deadline(dueBefore))) {
             // The message has moved the scheduled turn, which counts like an update
             dueAt = entry.runs().dueAt(dueAt, result.next().at(), now);
-            next.edit = result.next().schedule() == entry.schedule() ? entry.edit() : entry.checksumWith(next.state);
             next.failure = Failure.resolved(entry.failure());
             next.runs = entry.runs().afterUpdate(result.next().at() <= now);
             next.setSchedule(result.next());
@@ -357,8 +356,8 @@ final class WorkerLifecycle {
     }
 
     /**
-     * Drops the run of a recurring job that has used up its attempts. The job is not paused, but waits for its next
-     * run, which has another id.
+     * Drops the run of a recurring job that gets no further attempt. The job is not paused, but waits for its next run,
+     * which has another id.
      */
     private void skip(int slot, WorkerEntry entry, TurnResult result, long now) {
         EntryBuilder next = afterResult(entry, result, now);
@@ -470,13 +469,13 @@ final class WorkerLifecycle {
     // Commands of the application, which CommandHandler has deduplicated
 
     /**
-     * Replaces the state between two attempts, and resets the backoff. Unless the new state is equal, the turn gets
-     * another id. If the caller waits for the store, the next turn waits for that save too.
+     * Replaces the state between two attempts, and resets the backoff. If the caller waits for the store, the next turn
+     * waits for that save too.
      */
-    void update(int slot, WorkerEntry entry, byte[] state, boolean isEqual, Deadline deadline, long now) {
+    void update(int slot, WorkerEntry entry, byte[] state, boolean keepsTurnId, Deadline deadline, long now) {
         EntryBuilder next = nextVersion(entry, now);
         next.state = state;
-        next.edit = isEqual || Arrays.equals(entry.state(), state) ? entry.edit() : entry.checksumWith(state);
+        next.edit = keepsTurnId || Arrays.equals(entry.state(), state) ? entry.edit() : entry.checksumWith(state);
         next.holds = entry.holds().forUpdate(0);
         next.runs = entry.runs().afterUpdate(deadline.at() <= now);
         next.failure = Failure.resolved(entry.failure());

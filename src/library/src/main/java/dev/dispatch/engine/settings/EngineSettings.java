@@ -7,8 +7,10 @@ import dev.dispatch.grid.settings.InvalidSettingsException;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
@@ -32,6 +34,8 @@ public final class EngineSettings {
 
     private static final Duration DEFAULT_STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final String STORE = "dispatch.store.type";
+    private static final String STORE_URL = "dispatch.store.url";
+    private static final String DISCOVERY = "dispatch.cluster.discovery";
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
@@ -47,21 +51,30 @@ public final class EngineSettings {
 
     private final TestEnvironment test;
     private final StoreType storeType;
+    private final boolean isStoreChosen;
+    private final boolean hasStore;
+    private final Map<String, Object> defaults = new ConcurrentHashMap<>();
     private final ConfigurableEnvironment environment;
     private final DispatchProperties properties;
     private final boolean isCallerOnly;
 
     /** @throws InvalidSettingsException if a setting is invalid */
     public EngineSettings(ConfigurableApplicationContext application) {
-        refuseMinimumCenters(application.getEnvironment());
-        test = new TestEnvironment(application.getEnvironment());
-        StoreType chosen =
-                bind(application.getEnvironment(), STORE, StoreType.class).orElse(StoreType.NONE);
-        storeType = test.dropsStore() ? StoreType.NONE : chosen;
-        environment = environment(application, storeType);
-        if (test.isIsolated()) {
-            environment.getPropertySources().addFirst(new MapPropertySource("dispatchTest", isolation(test)));
+        ConfigurableEnvironment settings = application.getEnvironment();
+        refuseMinimumCenters(settings);
+        test = new TestEnvironment(settings);
+        StoreType chosen = bind(settings, STORE, StoreType.class).orElse(null);
+        if (!test.dropsStore()) {
+            refuseEmptyStore(settings);
         }
+        boolean hasUrl = !test.dropsStore() && isSet(settings, STORE_URL);
+        isStoreChosen = chosen != null;
+        storeType = test.dropsStore() ? StoreType.NONE : chosen != null ? chosen : defaultStoreType(settings, hasUrl);
+        hasStore = hasUrl || storeType != StoreType.NONE;
+
+        defaults.put("dispatch.cluster.name", clusterName(application));
+        defaults.put(DISCOVERY, "tcp");
+        environment = environment(settings);
         properties = bindAgain();
         isCallerOnly = LibrarySetting.CALLER_ONLY.valueIn(environment);
     }
@@ -73,7 +86,19 @@ public final class EngineSettings {
 
     /** The present values, because a bean may have found out since, for example, where the other members are. */
     public DispatchProperties bindAgain() {
+        defaults.put(DISCOVERY, meetsInStore() ? "database" : "tcp");
         return bind(environment, "dispatch", DispatchProperties.class).get();
+    }
+
+    /**
+     * Instances with a store find each other there, so instances with different stores never meet. That discovery can
+     * bind beyond loopback, so it is no default for an application that has turned TLS off.
+     */
+    private boolean meetsInStore() {
+        return hasStore
+                && !bind(environment, "dispatch.cluster.members", String[].class)
+                        .isBound()
+                && bind(environment, "dispatch.cluster.tls", Boolean.class).orElse(true);
     }
 
     public Duration stopTimeout() {
@@ -92,6 +117,32 @@ public final class EngineSettings {
         return storeType == StoreType.APPLICATION;
     }
 
+    /** Whether the database of the application is the store only because no setting names another. */
+    public boolean hasDefaultStore() {
+        return usesApplicationDatabase() && !isStoreChosen;
+    }
+
+    /** A URL needs no type, because it wins over the type {@code none}. */
+    private static StoreType defaultStoreType(Environment settings, boolean hasUrl) {
+        if (hasUrl) {
+            return StoreType.NONE;
+        }
+        return isSet(settings, "dispatch.store.file") ? StoreType.SQLITE : StoreType.APPLICATION;
+    }
+
+    /** An empty value often comes from a missing variable. The application would then start on another store. */
+    private static void refuseEmptyStore(Environment settings) {
+        for (String name : List.of(STORE, STORE_URL)) {
+            if (bind(settings, name, String.class).map(String::isBlank).orElse(false)) {
+                throw new InvalidSettingsException(name, null, "is empty; give it a value, or remove it");
+            }
+        }
+    }
+
+    private static boolean isSet(Environment settings, String name) {
+        return !bind(settings, name, String.class).orElse("").isBlank();
+    }
+
     /**
      * Other unknown settings only get a warning, but an application that ignored this one would run without a quorum.
      */
@@ -105,14 +156,15 @@ public final class EngineSettings {
     }
 
     /** The property sources of the application, in its order. */
-    private static ConfigurableEnvironment environment(ConfigurableApplicationContext application, StoreType store) {
+    private ConfigurableEnvironment environment(ConfigurableEnvironment application) {
         // Not merge(): a new environment has system properties and variables of its own, which would come first
-        MutablePropertySources sources =
-                new MutablePropertySources(application.getEnvironment().getPropertySources());
-        sources.addFirst(
-                new MapPropertySource("dispatchStore", Map.of(STORE, store == StoreType.SQLITE ? "sqlite" : "none")));
-        sources.addLast(
-                new MapPropertySource("dispatchDefaults", Map.of("dispatch.cluster.name", clusterName(application))));
+        MutablePropertySources sources = new MutablePropertySources(application.getPropertySources());
+        sources.addFirst(new MapPropertySource(
+                "dispatchStore", Map.of(STORE, storeType == StoreType.SQLITE ? "sqlite" : "none")));
+        sources.addLast(new MapPropertySource("dispatchDefaults", defaults));
+        if (test.isIsolated()) {
+            sources.addFirst(new MapPropertySource("dispatchTest", isolation(test)));
+        }
         ConfigurableEnvironment environment = new AbstractEnvironment(sources) {};
         ConfigurationPropertySources.attach(environment);
         return environment;
@@ -146,12 +198,12 @@ public final class EngineSettings {
                 1));
         if (test.dropsStore()) { // else the store knows the cluster by its name
             settings.put("dispatch.cluster.name", "test-" + UUID.randomUUID());
-            settings.put("dispatch.store.url", "");
+            settings.put(STORE_URL, "");
             log.info(
                     "This test runs its workers alone, and in memory; set dispatch.store.type in the test itself to use a store");
         }
         settings.keySet().removeIf(test::isSetByTest);
-        settings.put("dispatch.cluster.discovery", "tcp"); // which MemberSetup turns off
+        settings.put(DISCOVERY, "tcp"); // which MemberSetup turns off
         return settings;
     }
 }

@@ -1,6 +1,5 @@
 package dev.dispatch.engine.settings;
 
-import dev.dispatch.grid.settings.SettingNames;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -59,15 +58,11 @@ public final class TestEnvironment {
         return isIsolated && !isSetByTest("dispatch.store.type", "dispatch.store.file", "dispatch.store.url");
     }
 
-    /** Binds the settings of a kind. If the store is dropped, {@code await-store} is off. */
+    /** Binds the settings of a kind. */
     public Binder settingsOf(String kind, Map<String, Object> defaults) {
         MutablePropertySources all = new MutablePropertySources(sources);
         all.remove("configurationProperties");
         all.addLast(new MapPropertySource("dispatchKindDefaults", defaults));
-        if (dropsStore()) {
-            all.addFirst(
-                    new MapPropertySource("dispatchTest", Map.of(SettingNames.ofKind(kind) + ".await-store", false)));
-        }
         return Binder.get(new AbstractEnvironment(all) {});
     }
 }

@@ -29,7 +29,7 @@ import org.springframework.util.unit.DataSize;
  * @param maxRetryAfter the longest pause
  * @param maxState the largest state
  * @param virtualThreads whether turns run on virtual threads, for kinds that only wait; needs Java 21
- * @param awaitStore whether a turn begins only when the store has the state before it
+ * @param awaitStore whether a turn begins only when the store has the result of the last one; ignored without a store
  * @param keepEnded how long a finished or terminated worker can be found
  * @param maxAttempts after how many failed attempts a turn or a message is given up; null for the defaults
  * @param maxMessages the size of one worker's mailbox
@@ -50,7 +50,7 @@ public record WorkerSettings(
 
         @DefaultValue("64KB") DataSize maxState,
         @DefaultValue("false") boolean virtualThreads,
-        @DefaultValue("false") boolean awaitStore,
+        @DefaultValue("true") boolean awaitStore,
 
         @DefaultValue("7d") @DurationUnit(ChronoUnit.SECONDS)
         Duration keepEnded,

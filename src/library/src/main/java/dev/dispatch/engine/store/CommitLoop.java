@@ -21,6 +21,7 @@ import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.member.transport.BatchScope;
 import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.grid.store.ServedRosters;
@@ -720,6 +721,11 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     @Override
     public @Nullable String outage() {
         return status.outage();
+    }
+
+    @Override
+    public boolean isSilent() {
+        return status.outages.isSilentFor(CallTimes.SILENCE);
     }
 
     @Override

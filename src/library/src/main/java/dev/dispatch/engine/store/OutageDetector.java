@@ -135,7 +135,7 @@ final class OutageDetector implements WaitListener {
         }
     }
 
-    private boolean isSilentFor(Duration time) {
+    boolean isSilentFor(Duration time) {
         long since = waitingSince;
         if (since == NOT_WAITING) {
             return false;

@@ -32,6 +32,8 @@ import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.StoreLocation;
 import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.sql.pool.ApplicationDatabase;
+import dev.dispatch.grid.sql.pool.EmbeddedDatabaseCheck;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -106,16 +108,16 @@ public final class WorkerStore {
         if (application == null && StoreLocation.of(properties).isEmpty()) {
             return Optional.empty();
         }
+        DispatchProperties.Store settings = properties.store();
+        DataSource bean = application == null ? null : DataSourceBeans.choose(application, settings);
         if (!ClassUtils.isPresent("org.springframework.jdbc.core.JdbcTemplate", WorkerStore.class.getClassLoader())) {
             throw new StartRefusedException(
                     "A store needs the JDBC classes of Spring; add the dependency org.springframework:spring-jdbc");
         }
         String cluster = properties.cluster().name();
-        DispatchProperties.Store settings = properties.store();
         StoreConnections connections;
         OutboxInserter outbox = null;
-        if (application != null) {
-            DataSource bean = DataSourceBeans.choose(application, settings);
+        if (application != null && bean != null) {
             DataSourceBeans.awaitMigrations(application);
             connections = StoreConnections.to(bean, WorkerSchema.names(cluster));
             outbox = new OutboxInserter(connections.saves(), bean);
@@ -140,6 +142,15 @@ public final class WorkerStore {
                         () -> status.thinsOutTurns() ? 1 : 0);
         WorkerStore store = new WorkerStore(connections, table, outbox, settings, status, failures.of("store"));
         return Optional.of(store.opened());
+    }
+
+    /** Refuses a database that ends with its process. A database that does not answer is a server, and so passes. */
+    public void requireLasting() {
+        if (status.failure() == null && EmbeddedDatabaseCheck.isInMemory(connections.saves())) {
+            throw new StartRefusedException(
+                    "%s is only in memory, so a restart would lose all workers. Use a lasting database, or %s"
+                            .formatted(place(), ApplicationDatabase.OTHER_STORES));
+        }
     }
 
     /** Does not connect until it is used. */

@@ -12,12 +12,9 @@ import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.worker.WorkerMessage;
-import dev.dispatch.worker.Workers;
 import java.util.Objects;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An attempt to handle the first message in a worker's mailbox.
@@ -34,8 +31,6 @@ final class MessageTask<S> implements TurnTask<S> {
     private static final long MAX_VERSION_WAIT_MILLIS = 30_000;
 
     private static final long MAX_STORE_WAIT_MILLIS = 5_000;
-
-    private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final WorkerKind<S> kind;
     private final WorkerSnapshot worker;
@@ -142,24 +137,11 @@ final class MessageTask<S> implements TurnTask<S> {
         if (timing.isScheduleOf(present)) {
             return present;
         }
-        if (hasChangedSchedule(after)) {
+        if (kind.hasChangedSchedule(worker, after)) {
             return timing.afterUpdate(present, entry.lastDueAt(), now);
         }
         // A deploy has changed the schedule, and the review may never find a busy receiver at rest
         return WorkerKind.afterDeploy(worker.name(), entry, attempt.dueAt(), timing, now);
-    }
-
-    private boolean hasChangedSchedule(S after) {
-        S before = kind.codec().read(entry.state()).state(); // the receiver may have modified its copy
-        try {
-            // Asks twice, because the application may compute a time from the clock
-            Timing first = kind.timing(before);
-            return !kind.timing(after).isBetween(first, kind.timing(before));
-        } catch (RuntimeException e) {
-            log.debug(
-                    "The schedule of {} ({}) failed; a message has repaired the state", worker.name(), kind.name(), e);
-            return true;
-        }
     }
 
     @Override

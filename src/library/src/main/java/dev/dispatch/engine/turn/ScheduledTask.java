@@ -6,6 +6,7 @@ import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.turn.limits.RetryBackoff;
+import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Workers;
@@ -132,7 +133,12 @@ final class ScheduledTask<S> implements TurnTask<S> {
 
     @Override
     public Deadline nextDeadline(S after, long now) {
-        return kind.timing(after).afterTurn(deadline, now);
+        Timing timing = kind.timing(after);
+        Deadline next = timing.afterTurn(deadline, now);
+        // A new time gives a turn even if that time is not later, for example for the next step of an order
+        boolean hasNewTime =
+                timing instanceof At && next.at() == Roster.NEVER && kind.hasChangedSchedule(worker, after);
+        return hasNewTime ? timing.afterEnlistment(now, 0) : next;
     }
 
     @Override
@@ -149,6 +155,13 @@ final class ScheduledTask<S> implements TurnTask<S> {
         Integer maxAttempts = kind.settingsOf(worker.name()).maxAttempts();
         if (maxAttempts == null || failedAttempts() < maxAttempts - 1 || failure.isAborted()) {
             long retryAt = failure.retryAt() != null ? failure.retryAt() : retryAt(timing, now);
+            if (kind.isRecurring() && maxAttempts == null && timing != null && !failure.isAborted()) {
+                // Counts from the first failure, so that a late run gets its retries too
+                long nextRunAt = timing.latestRetry(deadline, entry.isFailing() ? failingSince() : now);
+                if (retryAt >= nextRunAt) {
+                    return skip(timing, failure, nextRunAt);
+                }
+            }
             return new Ending(Outcome.FAILED, entry, retryAt, failure.text());
         }
         if (before != null && handler() != null) {
@@ -157,6 +170,12 @@ final class ScheduledTask<S> implements TurnTask<S> {
         return kind.isRecurring() && timing != null
                 ? new Ending(Outcome.SKIPPED, timing.afterTurn(deadline, now), failure.text())
                 : new Ending(Outcome.GAVE_UP, deadline, failure.text());
+    }
+
+    /** Gives up the run of a job for the next one, which still obeys a delay that the job has asked for. */
+    private Ending skip(Timing timing, Failure failure, long nextRunAt) {
+        long at = failure.retryAt() == null ? nextRunAt : timing.latestRetry(deadline, failure.retryAt() - 1);
+        return new Ending(Outcome.SKIPPED, timing.planned(at), failure.text());
     }
 
     /** Keeps the deadline of this attempt, so that the handler does not queue behind a backlog. */

@@ -336,9 +336,7 @@ final class TurnExecutor {
         if (rate != null && rate.isReached()) {
             return "they have reached their rate; %s.rate can allow more".formatted(prefix);
         }
-        return kind.settings().awaitStore()
-                ? "each waits for the store, as %s.await-store says".formatted(prefix)
-                : null;
+        return null;
     }
 
     /**

@@ -170,6 +170,10 @@ public final class TurnLoop<S> {
 
     private Permit permit = Permit.PENDING;
     private boolean isSuspended;
+
+    /** Whether a due turn has waited for a save since the last report. */
+    private boolean hasAwaitedStore;
+
     private Set<UUID> processes = Set.of();
     private boolean isOutnumbered;
     private long clockOffset;
@@ -298,7 +302,7 @@ public final class TurnLoop<S> {
             case IN_MINORITY -> isOutnumbered || isSuspended;
             // Workers that are suspected of crashing instances run one at a time, so the next crash shows the culprit
             case TAKES_SUSPECT -> link.hasDueSuspect() && !links.runsSuspect();
-            case AWAITS_STORE -> kind.settings().awaitStore();
+            case AWAITS_STORE -> committer != null && kind.settings().awaitStore();
             // A turn must not act on a state that a crash can undo. So it waits for the save of the command that has
             // set its state, unless the store is away
             case AWAITS_COMMANDS -> committer != null && committer.outage() == null;
@@ -369,6 +373,7 @@ public final class TurnLoop<S> {
             links.invalidate();
         }
         if (answer.awaitsSave() && kind.settings().awaitStore() && committer != null) {
+            hasAwaitedStore = true;
             committer.requestSave(kind.name(), link.key);
         }
     }
@@ -546,9 +551,7 @@ public final class TurnLoop<S> {
      * Whether an attempt may go on with the further messages of its worker, without an exchange. Any thread may ask.
      */
     private boolean usesPipelines() {
-        return kind.isPipelined()
-                && Double.isInfinite(kind.settings().rate())
-                && !kind.settings().awaitStore();
+        return kind.isPipelined() && Double.isInfinite(kind.settings().rate());
     }
 
     private Pipeline createPipeline(RosterLink link, long tokenOfExchange, List<Envelope> messages) {
@@ -783,9 +786,15 @@ public final class TurnLoop<S> {
         if (!phase.takesScheduledTurns() || permit.isDenied()) {
             return null;
         }
-        return client.gate().hasEnoughInstances()
-                ? executor.describeBottleneck()
-                : client.gate().shortage();
+        if (!client.gate().hasEnoughInstances()) {
+            return client.gate().shortage();
+        }
+        String ofExecutor = executor.describeBottleneck();
+        boolean awaitedStore = hasAwaitedStore;
+        hasAwaitedStore = false;
+        return ofExecutor == null && awaitedStore
+                ? "each waits for the store, as dispatch.workers.%s.await-store says".formatted(kind.name())
+                : ofExecutor;
     }
 
     private Optional<Delay> findDelay(long backlogMillis, @Nullable String bottleneck) {

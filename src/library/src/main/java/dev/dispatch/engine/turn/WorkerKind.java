@@ -29,6 +29,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One kind of workers, as this instance knows it.
@@ -49,6 +51,8 @@ public record WorkerKind<S>(
         @Nullable Jobs jobs) {
     private static final int MAX_KEY_LENGTH = 200;
     private static final VarHandle TIMING = timingOfSchedule();
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     /** The settings of the jobs that this instance knows, by name, and the time of its start in epoch milliseconds. */
     record Jobs(Map<String, WorkerSettings> settings, long startedAt) {}
@@ -223,6 +227,19 @@ public record WorkerKind<S>(
     /** The schedule of a worker. Throws what the codec or the application throws. */
     public Timing scheduleOf(WorkerSnapshot living) {
         return timing(codec.read(WorkerEntry.of(living).state()).state());
+    }
+
+    /** Whether an attempt has given a worker a state with another schedule. A deploy or the clock does not count. */
+    boolean hasChangedSchedule(WorkerSnapshot attempted, S after) {
+        S before = codec.read(WorkerEntry.of(attempted).state()).state(); // the attempt may have modified its copy
+        try {
+            // Asks twice, because the application may compute a time from the clock
+            Timing first = timing(before);
+            return !timing(after).isBetween(first, timing(before));
+        } catch (RuntimeException e) {
+            log.debug("The schedule of {} ({}) failed; an attempt has repaired the state", attempted.name(), name, e);
+            return true;
+        }
     }
 
     /** Returns the deadline of a worker by a schedule that a deploy may have changed. */

@@ -290,7 +290,9 @@ class WorkerRosterTests {
         load();
         awaitsStore = true;
         enlist("Ada");
+        takeTurn("Ada", 0);
         assertThat(exchange(GOTHAM, 10, List.of()).awaitsSave()).isTrue();
+        heard.clear();
 
         save();
 
@@ -790,10 +792,11 @@ class WorkerRosterTests {
     }
 
     @Test
-    void turnThatAwaitsTheStoreBeginsWhenItsStateIsSaved() {
+    void turnThatAwaitsTheStoreBeginsWhenTheLastOneIsSaved() {
         load();
         awaitsStore = true;
         enlist("Ada");
+        takeTurn("Ada", 0);
         for (int turn = 0; turn < 3; turn++) {
             assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
             assertThat(save()).isEqualTo(1);

@@ -30,10 +30,10 @@ class IdleWorkerTests {
     }
 
     @Test
-    void earlierTimeIsShownBesideThatOfTheLastTurn() {
-        run(Schedule.at(PAST), Schedule.at(PAST.minusMillis(1)));
+    void unchangedTimeIsShownBesideThatOfTheLastTurn() {
+        run(Schedule.at(PAST), Schedule.at(PAST));
 
-        assertThat(reason()).contains("returns 2020-01-01T08:59:59.999Z", "due at 2020-01-01T09:00:00Z");
+        assertThat(reason()).contains("returns 2020-01-01T09:00:00Z", "due at 2020-01-01T09:00:00Z");
     }
 
     @Test

@@ -104,9 +104,8 @@ class PipelineTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, limit, 256", "true, rate, 1000", "true, await-store, true"})
-    void messagesRunOneByOneWithoutTheAnnotationOrWithAStricterSetting(
-            boolean isPipelined, String setting, String value) {
+    @CsvSource({"false, limit, 256", "true, rate, 1000"})
+    void messagesRunOneByOneWithoutTheAnnotationOrWithARate(boolean isPipelined, String setting, String value) {
         loop.variant = kind -> kind.pipelined(isPipelined);
         loop.settings.put(setting, value);
         send("abc");

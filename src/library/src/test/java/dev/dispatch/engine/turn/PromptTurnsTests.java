@@ -32,6 +32,7 @@ class PromptTurnsTests {
         SplittableRandom random = new SplittableRandom(1);
         loop.roster = WorkerRoster.stored(Mark.NONE, 1);
         loop.committer = mock();
+        loop.settings.put("await-store", "false"); // this store saves only when a test says so
         loop.schedule = state -> Schedule.once();
         loop.onTurn = turn -> {
             if (turn.name().startsWith("Site")) {

@@ -66,6 +66,8 @@ class OneClusterTests {
     /** An instance with TLS cannot talk to one without, as if it were on another network. */
     private static final String APART = "--dispatch.cluster.tls=true";
 
+    private static final String TCP = "--dispatch.cluster.discovery=tcp";
+
     @RegisterExtension
     final DispatchExtension dispatch = new DispatchExtension();
 
@@ -113,10 +115,10 @@ class OneClusterTests {
     @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB", "H2"})
     void instanceThatCannotReachTheOtherIsNotReadyUntilThatStops(TestDatabase database, CapturedOutput output) {
         String url = database.create(folder);
-        ConfigurableApplicationContext first = start(url);
+        ConfigurableApplicationContext first = start(url, TCP);
         items(first).enlist("Ada", ASLEEP);
 
-        CompletableFuture<ConfigurableApplicationContext> second = startBeside(url, APART);
+        CompletableFuture<ConfigurableApplicationContext> second = startBeside(url, TCP, APART);
         await().atMost(START)
                 .until(() -> output.getAll().contains("Set dispatch.cluster.discovery=database at all instances"));
         items(first).update("Ada", item -> new Item("asleep", 0, 7, 0));
@@ -140,13 +142,14 @@ class OneClusterTests {
     @Test
     void instanceThatMayNotActSaysSoInItsHealthAndConsole() {
         String url = TestDatabase.SQLITE.create(folder);
-        ConfigurableApplicationContext first = start(url);
+        ConfigurableApplicationContext first = start(url, TCP);
         int port = FreePorts.first();
         CompletableFuture<ConfigurableApplicationContext> second = CompletableFuture.supplyAsync(
                 () -> application(url)
                         .withWebServer()
                         .run(
                                 "--dispatch.web.local=true",
+                                TCP,
                                 APART,
                                 "--server.port=" + port,
                                 "--spring.security.user.password=secret",

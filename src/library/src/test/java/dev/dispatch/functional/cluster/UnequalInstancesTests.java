@@ -42,9 +42,7 @@ class UnequalInstancesTests {
         script.in(dispatch).run();
         await().untilAsserted(() -> assertThat(log).containsOnlyOnce("has no Worker bean mails"));
         assertThatThrownBy(() -> script.in(dispatch)
-                        .run("--dispatch.store.type=sqlite", "--dispatch.store.file=" + folder + "/a.db"))
+                        .run("--dispatch.cluster.discovery=tcp", "--dispatch.store.file=" + folder + "/a.db"))
                 .hasRootCauseInstanceOf(StartRefusedException.class);
-        assertThatThrownBy(() -> script.in(dispatch).run("--dispatch.workers.jobs.await-store=true"))
-                .hasRootCauseMessage("dispatch.workers.jobs.await-store=true: needs a store; set dispatch.store.type");
     }
 }

@@ -134,6 +134,14 @@ class OperatorApiTests {
     }
 
     @Test
+    void listShowsTheWorkersWithoutANextTurn() {
+        mails().enlist(Map.of("Ada", new Mail("draft"), "Bob", new Mail("sent")));
+
+        assertThat(get(MAILS + "?status=unscheduled").findValuesAsString("name"))
+                .containsExactly("Ada");
+    }
+
+    @Test
     void endsAndAttemptsOutlastAStopOfAllInstances() {
         mails().enlist("reminder-1", new Mail("due"));
         mails().enlist("reminder-2", new Mail("draft"));

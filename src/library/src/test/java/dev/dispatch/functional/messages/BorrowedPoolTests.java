@@ -28,6 +28,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The store borrows from a wrapped pool, and transactions hold all its connections. */
@@ -70,7 +72,7 @@ class BorrowedPoolTests {
 
         names.stream()
                 .map(name -> new SimpleAsyncTaskExecutor()
-                        .submitCompletable(() -> transaction.executeWithoutResult(status -> {
+                        .submitCompletable(() -> afterCommit(transaction, () -> {
                             if (begun.incrementAndGet() == CONNECTIONS) {
                                 poolIsFull.complete(true);
                             }
@@ -84,5 +86,16 @@ class BorrowedPoolTests {
         assertThat(names)
                 .map(name -> accounts.call(name, new Deposit("last", 1)))
                 .containsOnly(101L);
+    }
+
+    /** Like a {@code @TransactionalEventListener}, the work still holds the connection. */
+    private static void afterCommit(TransactionTemplate transaction, Runnable work) {
+        transaction.executeWithoutResult(
+                status -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        work.run();
+                    }
+                }));
     }
 }

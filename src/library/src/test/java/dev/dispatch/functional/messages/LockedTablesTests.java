@@ -45,7 +45,7 @@ class LockedTablesTests {
         ConfigurableApplicationContext instance = ItemApplication.in(dispatch)
                 .storingIn(borrowsConnections ? new DelegatingDataSource(pool) {} : pool)
                 .sources(Accounts.class)
-                .run();
+                .run("--dispatch.store.acknowledge=prefer-stored");
         try (Connection migration = pool.getConnection();
                 Statement statement = migration.createStatement()) {
             Workers<Long> accounts = workers(instance, "accounts");

@@ -65,6 +65,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Slow
 class MessagesInClusterTests {
     private static final String STORE = "--dispatch.store.type=application";
+    private static final String ACCEPTS_IN_OUTAGE = "--dispatch.store.acknowledge=prefer-stored";
     private static final List<String> NAMES =
             IntStream.range(0, 6).mapToObj(number -> "Ada " + number).toList();
 
@@ -218,8 +219,8 @@ class MessagesInClusterTests {
 
     @Test
     void withAStoreMessagesSurviveAnOutageAFailoverAndAFullStop() {
-        var first = start("first", STORE);
-        var second = start("second", STORE);
+        var first = start("first", STORE, ACCEPTS_IN_OUTAGE);
+        var second = start("second", STORE, ACCEPTS_IN_OUTAGE);
         awaitBalance(first);
         assertCallsReachBothOwners(first);
         assertChangesWaitForARunningMessage(texts(first));
@@ -302,7 +303,7 @@ class MessagesInClusterTests {
 
     @Test
     void messagesForAbsentWorkersAwaitTheCheckOfTheirKeys() {
-        var first = start("first", STORE);
+        var first = start("first", STORE, ACCEPTS_IN_OUTAGE);
         Workers<String> texts = texts(first);
         for (String name : ORDERS) {
             texts.enlist(name, "");

@@ -105,8 +105,8 @@ class SettingSourcesTests {
 
     /** A file of properties keeps the blanks at the end of a line. */
     @ParameterizedTest
-    @CsvSource({"'', NONE", "' ', NONE", "'SQLite ', SQLITE", "'application ', NONE"})
-    void storeTypeMayHaveBlanksOrBeEmpty(String value, StoreType type) {
+    @CsvSource({"'SQLite ', SQLITE", "'application ', NONE"})
+    void storeTypeMayHaveBlanks(String value, StoreType type) {
         assertThat(properties(UnstartedApplication.in(dispatch), "--dispatch.store.type=" + value)
                         .store()
                         .type())

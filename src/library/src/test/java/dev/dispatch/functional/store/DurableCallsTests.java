@@ -56,6 +56,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -64,6 +66,7 @@ import tools.jackson.databind.json.JsonMapper;
 @ExtendWith(OutputCaptureExtension.class)
 class DurableCallsTests {
     private static final String MODE = "--dispatch.store.acknowledge=";
+    private static final String TURNS_GO_ON = "--dispatch.workers.counters.await-store=false";
     private static final String NOT_DURABLE = "not durable";
     private static final Counter ASLEEP = new Counter(false, 0, 0);
     private static final Counter BUSY = new Counter(true, 0, 0);
@@ -202,9 +205,9 @@ class DurableCallsTests {
     }
 
     @Test
-    void callsAndTurnsGoOnInAnOutageAndOperatorsAreTold(CapturedOutput log) {
+    void callsAndTurnsGoOnInAnOutageIfTheSettingsAllowIt(CapturedOutput log) {
         use(TestDatabase.POSTGRESQL);
-        Workers<Counter> counters = startTwo(borrowed);
+        Workers<Counter> counters = startTwo(borrowed, MODE + "prefer-stored", TURNS_GO_ON);
         assertThat(durableGauge()).isOne();
         assertThat(health("store/outage")).isEqualTo("none");
 
@@ -244,9 +247,9 @@ class DurableCallsTests {
     }
 
     @Test
-    void storedRefusesCallsInAnOutageWhileTurnsGoOn() {
+    void callsAreRefusedInAnOutage() {
         use(TestDatabase.POSTGRESQL);
-        Workers<Counter> counters = start(borrowed, MODE + "stored");
+        Workers<Counter> counters = start(borrowed, TURNS_GO_ON);
         counters.enlist("Ada", ASLEEP);
         counters.enlist("Clock", BUSY);
 
@@ -273,7 +276,7 @@ class DurableCallsTests {
     @Test
     void memoryAnswersInAnOutageAndSavesLater() {
         use(TestDatabase.POSTGRESQL);
-        Workers<Counter> counters = start(borrowed, MODE + "memory");
+        Workers<Counter> counters = start(borrowed, MODE + "memory", TURNS_GO_ON);
 
         isAway = true;
         counters.enlist("Ada", BUSY);
@@ -284,6 +287,31 @@ class DurableCallsTests {
         await().until(() -> stored("Ada").isPresent());
     }
 
+    @Test
+    void changesAfterACommitAreNotRefusedInAnOutage() {
+        use(TestDatabase.POSTGRESQL);
+        Workers<Counter> counters = start(borrowed);
+        DataSource other = dispatch.pool(dispatch.memoryDatabase());
+
+        isAway = true;
+        await().until(() -> !health("store/outage").equals("none"));
+        inTransaction(other, () -> {
+            counters.onCommit().enlist("Callback", ASLEEP);
+            afterCompletion(() -> counters.enlist("Listener", ASLEEP));
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    counters.enlist("Synchronization", ASLEEP);
+                }
+            });
+        });
+        assertThatThrownBy(() -> counters.enlist("Later", ASLEEP)).isInstanceOf(WorkersUnavailableException.class);
+
+        isAway = false;
+        await().untilAsserted(() ->
+                assertThat(storedNames()).containsExactlyInAnyOrder("Callback", "Listener", "Synchronization"));
+    }
+
     /** What a transaction of the application holds, and the store needs. */
     enum Bottleneck {
         WRITE_LOCK_OF_SQLITE,
@@ -292,32 +320,16 @@ class DurableCallsTests {
 
     @ParameterizedTest
     @EnumSource
-    void callsInATransactionThatBlocksTheStoreReturnAndWarnOnce(Bottleneck bottleneck, CapturedOutput log) {
+    void listenerThatBlocksTheStoreGetsItsChangesMade(Bottleneck bottleneck) {
         DataSource database = with(bottleneck);
         Workers<Counter> counters = start(database);
 
-        inTransaction(database, () -> names("Ada", 5).forEach(name -> counters.enlist(name, ASLEEP)));
+        inTransaction(
+                database, () -> afterCompletion(() -> names("Ada", 5).forEach(name -> counters.enlist(name, ASLEEP))));
 
         await().until(() -> storedNames().size() == 5 && durableGauge() == 1);
-        assertThat(log).containsOnlyOnce(NOT_DURABLE).containsOnlyOnce("call onCommit().enlist instead");
         counters.enlist("Bob", ASLEEP);
         assertThat(stored("Bob")).isPresent();
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void storedFailsCallsInATransactionThatBlocksTheStore(Bottleneck bottleneck) {
-        DataSource database = with(bottleneck);
-        Workers<Counter> counters = start(database, MODE + "stored");
-
-        inTransaction(database, () -> {
-            // Only the first call finds out that the store is blocked, so its outcome is unknown
-            assertThatThrownBy(() -> counters.enlist("Ada", ASLEEP)).isInstanceOf(WorkersUnavailableException.class);
-            assertThatThrownBy(() -> counters.enlist("Bob", ASLEEP)).isInstanceOf(WorkersUnavailableException.class);
-        });
-
-        await().until(() -> health("store/outage").equals("none"));
-        assertThat(counters.enlist("Bob", ASLEEP)).as("the name is still free").isTrue();
     }
 
     private DataSource with(Bottleneck bottleneck) {
@@ -328,6 +340,16 @@ class DurableCallsTests {
         use(TestDatabase.POSTGRESQL);
         pool.setMaximumPoolSize(1);
         return borrowed;
+    }
+
+    /** Runs an action in the phase of a {@code @TransactionalEventListener}. */
+    private static void afterCompletion(Runnable action) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+                action.run();
+            }
+        });
     }
 
     private static void inTransaction(DataSource database, Runnable calls) {
@@ -395,9 +417,9 @@ class DurableCallsTests {
     }
 
     /** Returns the workers of the first instance, when the second has taken its share. */
-    private Workers<Counter> startTwo(DataSource database) {
-        Workers<Counter> counters = start(database);
-        start(database);
+    private Workers<Counter> startTwo(DataSource database, String... arguments) {
+        Workers<Counter> counters = start(database, arguments);
+        start(database, arguments);
         counters.enlist(asleep(names("Probe", 50)));
         await().until(() -> counters.stream().map(Status::instance).distinct().count() == 2);
         return counters;

@@ -357,7 +357,7 @@ class OnCommitTests {
     }
 
     @Test
-    void changeInACallbackOfTheTransactionIsMadeOrReported(CapturedOutput log) {
+    void changeInACallbackOfTheTransactionIsMade() {
         commit(() -> {
             enlist("Early");
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
@@ -384,12 +384,11 @@ class OnCommitTests {
 
         settle();
         assertThat(Stream.of("BeforeCommit", "AfterCommit", "Early", "Undone").map(this::text))
-                .containsExactly("first", setup == Setup.MANUAL_COMMIT ? null : "first", "completed", null);
-        assertThat(log.toString().contains("called in afterCommit()")).isEqualTo(hasOutbox() && !isJpa());
+                .containsExactly("first", "first", "completed", null);
     }
 
     @Test
-    void changeDuringTheCommitIsMadeWithoutAnError(CapturedOutput log) {
+    void changeDuringTheCommitIsMade() {
         commit(() -> {
             if (isJpa()) {
                 Visit visit = new Visit();
@@ -406,11 +405,10 @@ class OnCommitTests {
         });
 
         await().until(() -> turns("Flushed").equals(List.of("first")));
-        assertThat(log.toString()).doesNotContain("called in afterCommit()");
     }
 
     @Test
-    void changeInAPostCommitListenerIsMade(CapturedOutput log) {
+    void changeInAPostCommitListenerIsMade() {
         Visit visit = new Visit();
         visit.onPersisted = () -> enlist("Heard");
         visit.onCommitted = () -> notes.onCommit().put("Heard", new Note("second"));
@@ -418,7 +416,6 @@ class OnCommitTests {
         commit(() -> persist(visit));
 
         settle();
-        assertThat(log.toString()).doesNotContain("called in afterCommit()");
         assertThat(text("Heard")).isEqualTo("second");
     }
 
@@ -535,13 +532,11 @@ class OnCommitTests {
     }
 
     @Test
-    void plainCallInAWritingTransactionWarnsOnce(CapturedOutput log) {
-        commit(() -> notes.put("Plain", new Note("first")));
-        commit(() -> notes.put("Plain", new Note("second")));
-        commit(() -> notes.terminate("Plain"));
+    void plainCallInAWritingTransactionIsRefused() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> commit(() -> notes.put("Plain", new Note("first"))))
+                .withMessageContaining("use onCommit().put");
 
-        assertThat(log.toString())
-                .containsOnlyOnce("put of notes takes effect")
-                .contains("stays after a rollback", "call onCommit().put instead");
+        assertThat(notes.find("Plain")).isEmpty();
     }
 }

@@ -6,6 +6,7 @@ import static dev.dispatch.fixtures.TestDatabase.connect;
 import static dev.dispatch.fixtures.TestDatabase.names;
 import static dev.dispatch.fixtures.TestDatabase.sql;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.store.StoreInternals;
@@ -101,6 +102,23 @@ class TenantTests {
     }
 
     @Test
+    void otherDatabaseIsRefusedIfItsUserSeesOnlyAnOutbox() {
+        String copy = databaseWithTables(TestDatabase.POSTGRESQL);
+        String clerk = "clerk" + System.nanoTime();
+        sql(copy)
+                .execute("CREATE USER %1$s PASSWORD '%2$s'; GRANT SELECT, INSERT ON dispatch_outbox TO %1$s"
+                        .formatted(clerk, PostgresqlServer.PASSWORD));
+        DataSource router = new TenantRouter(
+                dispatch.pool(databaseWithTables(TestDatabase.POSTGRESQL)),
+                Map.of("clerk", new DriverManagerDataSource(copy, clerk, PostgresqlServer.PASSWORD)));
+        ConfigurableApplicationContext instance = start(router);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> assertChangesArrive(instance, router, "clerk"))
+                .withMessageEndingWith("grant its user SELECT on dispatch_instances");
+    }
+
+    @Test
     void otherAddressOfTheStoreKeepsItsOutboxButACopyDoesNot(CapturedOutput log) {
         String url = databaseWithTables(TestDatabase.POSTGRESQL);
         String copy = databaseWithTables(TestDatabase.POSTGRESQL);
@@ -121,7 +139,7 @@ class TenantTests {
         await().until(() ->
                 !sql(url).queryForList("SELECT process FROM dispatch_instances").isEmpty());
         List.of("default", "schema", "clerk").forEach(tenant -> assertChangesArrive(instance, router, tenant));
-        assertThat(log).doesNotContain(WARNING).containsOnlyOnce("Grant its user SELECT on dispatch_instances");
+        assertThat(log).doesNotContain(WARNING);
 
         sql(copy)
                 .update(

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -197,7 +196,7 @@ class TransactionRecipeTests {
 
     @Test
     @Slow
-    void otherChangesOfAListenerAreVisibleAtOnceButBlockSqlite(@TempDir Path folder, CapturedOutput log) {
+    void otherChangesOfAListenerAreVisibleAtOnceAndSavedAfterIt(@TempDir Path folder) {
         String url = TestDatabase.SQLITE.createAsRecommended(folder);
         HikariDataSource pool = dispatch.pool(url);
         ConfigurableApplicationContext instance = startWithListener(pool);
@@ -214,7 +213,6 @@ class TransactionRecipeTests {
                 })));
 
         await().until(() -> TestDatabase.names(url, "dispatch_workers").contains("Ada"));
-        assertThat(log).contains("Calls are not durable");
     }
 
     private ConfigurableApplicationContext startWithListener(DataSource pool) {

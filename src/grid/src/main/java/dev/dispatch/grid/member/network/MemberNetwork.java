@@ -60,7 +60,7 @@ public final class MemberNetwork {
                     throw new InvalidSettingsException(
                             "dispatch.cluster.discovery",
                             "database",
-                            "needs the store of an application; set dispatch.store.type=application there, or else choose tcp");
+                            "needs the store of an application; without one, choose tcp");
                 }
                 DatabaseAddresses addresses = new DatabaseAddresses(directory);
                 join.setTcpIpConfig(addresses.setEnabled(true));

@@ -35,6 +35,10 @@ import org.springframework.util.function.ThrowingSupplier;
 public final class ApplicationDatabase {
     public static final String PLACE = "The database of the application";
 
+    /** The end of a refusal, which tells an application without a suitable database its choices. */
+    public static final String OTHER_STORES = "set dispatch.store.url to a PostgreSQL database, or set"
+            + " dispatch.store.type=sqlite for a file. To keep the workers only in memory, set dispatch.store.type=none";
+
     private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LONG_WAIT = Duration.ofSeconds(1);
     private static final Duration WARNING_PERIOD = Duration.ofMinutes(1);
@@ -186,8 +190,8 @@ public final class ApplicationDatabase {
             case "SQLite" -> Dialects.SQLITE;
             default ->
                 throw new StoreException(
-                        "dispatch.store.type=application: workers can be kept in PostgreSQL, MySQL, MariaDB, H2 or SQLite, not in "
-                                + product,
+                        "Workers can be kept in PostgreSQL, MySQL, MariaDB, H2 or SQLite, not in %s. Use one of those, or %s"
+                                .formatted(product, OTHER_STORES),
                         true);
         };
     }

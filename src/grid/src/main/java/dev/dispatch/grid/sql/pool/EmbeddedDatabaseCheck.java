@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.StringUtils;
 import org.sqlite.SQLiteConfig.TransactionMode;
 import org.sqlite.SQLiteConnection;
 
@@ -50,6 +51,18 @@ public final class EmbeddedDatabaseCheck {
                     "{} is SQLite without WAL, where reads and writes wait for each other; set journal_mode=WAL in its URL",
                     ApplicationDatabase.PLACE);
         }
+    }
+
+    /** Whether the database has no file, so that its data ends with its process. */
+    public static boolean isInMemory(Database database) {
+        Dialect dialect = database.dialect();
+        if (dialect != Dialects.H2 && dialect != Dialects.SQLITE) {
+            return false;
+        }
+        String file = dialect == Dialects.H2
+                ? "SELECT DATABASE_PATH()"
+                : "SELECT file FROM pragma_database_list WHERE name = 'main'";
+        return database.query(jdbc -> !StringUtils.hasText(jdbc.queryForObject(file, String.class)));
     }
 
     /**

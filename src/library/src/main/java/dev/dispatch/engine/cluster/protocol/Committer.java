@@ -19,6 +19,9 @@ public interface Committer {
     @Nullable
     String outage();
 
+    /** Whether the store has not answered for so long that a call with {@code prefer-stored} goes on without it. */
+    boolean isSilent();
+
     /** Says that rosters of this instance wait in the store until the heaps have room; null if none does. */
     @Nullable
     String heapShortage();

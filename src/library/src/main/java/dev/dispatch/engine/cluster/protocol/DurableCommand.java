@@ -108,6 +108,7 @@ public final class DurableCommand
                 && request.command().awaitsStore()
                 && request.load() != 0
                 && owner.outage() == null
+                && !skipsSilentStore(owner)
                 && owner.instances().gate().permit().isGranted();
     }
 
@@ -141,10 +142,11 @@ public final class DurableCommand
             return ran(Status.REPLICATED, execute(command, roster));
         }
         String outage = owner.outage();
-        if (outage != null) {
-            return request.acknowledge() == Acknowledge.STORED
-                    ? new Reply(Status.REFUSED, 0, 0, outage)
-                    : ran(Status.NOT_DURABLE, execute(command, roster));
+        if (outage != null && request.acknowledge() == Acknowledge.STORED) {
+            return new Reply(Status.REFUSED, 0, 0, outage);
+        }
+        if (outage != null || skipsSilentStore(owner)) {
+            return ran(Status.NOT_DURABLE, execute(command, roster));
         }
         if (!request.command().awaitsStore()) {
             return ran(Status.REPLICATED, execute(command, roster));
@@ -159,6 +161,14 @@ public final class DurableCommand
         }
         awaitsSave = true;
         return ran(Status.SAVING, answer);
+    }
+
+    /**
+     * A listener after a commit may itself block the store. It must go on before the silence counts as an outage, which
+     * would refuse all other callers.
+     */
+    private boolean skipsSilentStore(Committer owner) {
+        return request.acknowledge() == Acknowledge.PREFER_STORED && owner.isSilent();
     }
 
     /**

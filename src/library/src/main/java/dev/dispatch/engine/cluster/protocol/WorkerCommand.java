@@ -98,20 +98,20 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
             long enlistedAt,
             long revision,
             byte[] state,
-            boolean isEqual,
+            boolean keepsTurnId,
             Deadline next,
             long now)
             implements WorkerCommand<Integer> {
         @Override
         public UpdateWorker at(long ownerTime) {
-            return new UpdateWorker(command, name, enlistedAt, revision, state, isEqual, next, ownerTime);
+            return new UpdateWorker(command, name, enlistedAt, revision, state, keepsTurnId, next, ownerTime);
         }
 
         /** Answers the ordinal of the {@link CommandHandler.UpdateResult}. */
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.commands()
-                    .update(command, name, enlistedAt, revision, state, isEqual, next, now)
+                    .update(command, name, enlistedAt, revision, state, keepsTurnId, next, now)
                     .ordinal();
         }
 

@@ -16,8 +16,7 @@ public final class At extends Timing {
     private final long time;
 
     /**
-     * Rounded down. Released versions have stored this value as fingerprint and as deadline, so a turn at this time
-     * counts as taken.
+     * Rounded down. Old stores have this value as fingerprint and as deadline, so a turn at this time counts as taken.
      */
     private final long truncated;
 
@@ -37,7 +36,7 @@ public final class At extends Timing {
                 || (deadline.isPlanned() && deadline.schedule() == fingerprint(TYPE, deadline.at()));
     }
 
-    /** Corrects a deadline that a released version has stored for this time. Returns any other deadline as it is. */
+    /** Corrects a deadline that an old store has for this time. Returns any other deadline as it is. */
     public Deadline roundedUp(Deadline stored) {
         return truncated < time && stored.at() == truncated && mayBeTruncated(stored)
                 ? Deadline.planned(time, fingerprint)
@@ -53,7 +52,7 @@ public final class At extends Timing {
 
     @Override
     String explainEnd(long lastDueAt) {
-        return "Its schedule returns %s, and its last turn was due at %s. After a turn, only a later time gives another turn."
+        return "Its schedule returns %s, and its last turn was due at %s. Only a state with another time gives another turn."
                 .formatted(Instant.ofEpochMilli(time), Instant.ofEpochMilli(lastDueAt));
     }
 

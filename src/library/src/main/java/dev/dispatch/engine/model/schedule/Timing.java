@@ -92,6 +92,11 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
                         && fingerprint < last.fingerprint);
     }
 
+    /** The deadline for one of the times of this schedule. */
+    public final Deadline planned(long time) {
+        return Deadline.planned(time, fingerprint);
+    }
+
     public final Deadline afterEnlistment(long now, double spread) {
         return Deadline.planned(first(now, spread), fingerprint);
     }

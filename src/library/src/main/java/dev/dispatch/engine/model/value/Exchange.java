@@ -101,7 +101,7 @@ public record Exchange(
             IN_MINORITY,
             /** One of the turns may be that of a worker that is suspected of crashing instances. */
             TAKES_SUSPECT,
-            /** Each turn waits until the store has the state that the turn starts from. */
+            /** Each scheduled turn waits until the store has the result of the last one. */
             AWAITS_STORE,
             /**
              * The store answers. So a turn waits for the save of the command that has set its state, and of a backlog

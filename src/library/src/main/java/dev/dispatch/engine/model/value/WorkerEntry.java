@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  * <p>To add a field to a worker:
  *
  * <ol>
- *   <li>Add a component here, to {@link #MERGE_ORDER} and to {@code EntryBuilder}. Replicas then get it. An older
- *       instance drops it, and a missing field is read as zero or null, so let that value mean "none".
+ *   <li>Add a component here, to {@link #MERGE_ORDER} and to {@code EntryBuilder}. Replicas then get it. An instance of
+ *       the last release drops it, and a missing field is read as zero or null, so let that value mean "none".
  *   <li>Give it a place in {@code RowCodec}. The compiler finds the calls of the constructor, and
  *       {@code WorkerEntryTests} checks the rest of these two steps.
  *   <li>Set it in the transitions of {@code WorkerLifecycle}.
  *   <li>If it must survive a restart, add a column to {@code WorkerColumn}, and let the transition call
- *       {@code nextVersion} and {@code changes.save}. Leave {@link #fingerprint} alone: it covers the version, and
- *       replicas of an older release must compute the same marks.
+ *       {@code nextVersion} and {@code changes.save}. Leave {@link #fingerprint} alone: it covers the version, and all
+ *       replicas must compute the same marks.
  * </ol>
  *
  * @param state as the application encodes it; a roster never decodes it
@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * @param attempt the running attempt; null if there is none
  * @param schedule see {@link Deadline#schedule}
  * @param plannedAt see {@link Deadline#plannedAt}
- * @param edit a checksum that changes whenever a command replaces the state; 0 at first. It is part of the id of a turn
+ * @param edit a checksum that changes whenever a {@code put} replaces the state; 0 at first. It is part of the id of a
+ *     turn
  * @param history null until the first attempt has ended
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content

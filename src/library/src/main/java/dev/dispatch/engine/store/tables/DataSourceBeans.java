@@ -3,6 +3,7 @@ package dev.dispatch.engine.store.tables;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.grid.sql.pool.ApplicationDatabase;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -32,11 +33,13 @@ public final class DataSourceBeans {
         String names =
                 String.join(", ", BeanFactoryUtils.beanNamesForTypeIncludingAncestors(application, DataSource.class));
         if (names.isEmpty()) {
-            throw new StartRefusedException("dispatch.store.type=application needs a DataSource bean");
+            throw new StartRefusedException(
+                    "The application has no DataSource bean in which Dispatch can keep the workers. Add a database, or "
+                            + ApplicationDatabase.OTHER_STORES);
         }
         throw name == null
                 ? new StartRefusedException(
-                        "dispatch.store.type=application needs one DataSource bean; set %s to one of %s"
+                        "The application has several DataSource beans, and Dispatch keeps the workers in one; set %s to one of %s"
                                 .formatted(SETTING, names))
                 : new InvalidSettingsException(SETTING, name, "must be one of the DataSource beans: " + names);
     }

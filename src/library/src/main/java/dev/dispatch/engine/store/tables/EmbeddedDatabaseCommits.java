@@ -9,8 +9,6 @@ import dev.dispatch.grid.sql.dialect.Dialects;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs each {@link SaveTransaction}, and makes up for what embedded databases lack: fair locks in SQLite, and durable
@@ -19,11 +17,8 @@ import org.slf4j.LoggerFactory;
 final class EmbeddedDatabaseCommits {
     private static final Duration MAX_PAUSE = Duration.ofMillis(100);
 
-    private static final Logger log = LoggerFactory.getLogger(EmbeddedDatabaseCommits.class);
-
     private final Database database;
     private long pausedUntil = System.nanoTime();
-    private boolean maySync = true;
 
     EmbeddedDatabaseCommits(Database database) {
         this.database = database;
@@ -31,7 +26,7 @@ final class EmbeddedDatabaseCommits {
 
     Outcome run(SaveTransaction commit) {
         Outcome outcome = database.dialect() == Dialects.SQLITE ? runAfterPause(commit) : commit.run();
-        if (database.dialect() == Dialects.H2 && maySync && outcome instanceof Committed) {
+        if (outcome instanceof Committed) {
             sync();
         }
         return outcome;
@@ -52,18 +47,25 @@ final class EmbeddedDatabaseCommits {
         return outcome;
     }
 
-    /** H2 writes a commit only after its {@code WRITE_DELAY}. That setting belongs to the application. */
-    private void sync() {
+    /**
+     * H2 writes a commit only after its {@code WRITE_DELAY}. That setting belongs to the application.
+     *
+     * @throws StoreException permanent if the user may not flush the file
+     */
+    void sync() {
+        if (database.dialect() != Dialects.H2) {
+            return;
+        }
         try {
             var unused = database.query(jdbc -> jdbc.update("CHECKPOINT SYNC"));
         } catch (StoreException e) {
             if (!(e.getCause() instanceof SQLException cause && Dialect.DENIED.equals(Dialects.H2.remedy(cause)))) {
                 throw e;
             }
-            maySync = false;
-            log.warn(
-                    "{} is H2, and this user may not flush its file; a crash can lose acknowledged calls unless the user has admin rights",
-                    database.place);
+            throw new StoreException(
+                    "%s is H2, and this user may not flush its file, so a crash would lose changes; give the user admin rights"
+                            .formatted(database.place),
+                    true);
         }
     }
 }

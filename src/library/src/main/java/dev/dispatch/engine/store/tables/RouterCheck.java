@@ -88,6 +88,7 @@ public final class RouterCheck {
      * Whether the connection of this thread reaches the outbox of the store.
      *
      * @throws WorkersUnavailableException if the store has never answered, and does not answer now
+     * @throws IllegalStateException if the user of the connection lacks the right to find that out
      */
     public boolean reachesStore(JdbcTemplate caller) {
         // This lookup needs a second connection, for which the caller would wait in vain in a full pool
@@ -106,26 +107,29 @@ public final class RouterCheck {
         if (!withHeartbeats.contains(address)) {
             List<String> tables = store.accessibleTables(caller);
             if (!tables.contains("dispatch_instances")) {
-                return isTrusted(tables);
+                return hasOutboxOfStore(tables, address);
             }
             withHeartbeats.add(address);
         }
         // A copy of the store has the row too, but with an old heartbeat. In an outage, the store itself has no new one
         String select = "SELECT process FROM dispatch_instances WHERE process = ? AND seen_at > ?";
         // The same server and database cannot be a copy, so an old heartbeat only means an old snapshot there
-        boolean isAtStore = ofStore.stream().anyMatch(address::isSameDatabaseAs);
-        long since = isAtStore ? 0 : lastHeartbeat.getAsLong() - HeartbeatTimes.DEAD_AFTER.toMillis();
+        long since = isAtStore(address) ? 0 : lastHeartbeat.getAsLong() - HeartbeatTimes.DEAD_AFTER.toMillis();
         return !caller.queryForList(store.qualify(select), String.class, process.toString(), since)
                 .isEmpty();
     }
 
-    /** A user who was granted just the outbox probably has the store's database. */
-    private static boolean isTrusted(List<String> tables) {
+    /** For a user who cannot read the heartbeats. A row in the outbox of another database would be lost. */
+    private boolean hasOutboxOfStore(List<String> tables, Address address) {
         boolean hasOutbox = tables.contains("dispatch_outbox");
-        if (hasOutbox) {
-            log.warn(
-                    "Cannot check that a route of the DataSource leads to the store; if it does not, changes of onCommit() are lost. Grant its user SELECT on dispatch_instances");
+        if (hasOutbox && !isAtStore(address)) {
+            throw new IllegalStateException(
+                    "onCommit() cannot tell whether this route of the DataSource leads to the store; grant its user SELECT on dispatch_instances");
         }
         return hasOutbox;
+    }
+
+    private boolean isAtStore(Address address) {
+        return ofStore.stream().anyMatch(address::isSameDatabaseAs);
     }
 }

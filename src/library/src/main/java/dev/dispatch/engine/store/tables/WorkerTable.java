@@ -78,6 +78,7 @@ public class WorkerTable implements FencedTable {
         schema.upgradeFrom(version);
         if (!wasOpened) {
             schema.requireAccess();
+            embedded.sync();
             EmbeddedDatabaseCheck.warnOfJournalMode(database);
         }
         wasOpened = true;

@@ -81,7 +81,7 @@ public final class KindMetrics {
         this.skipped = (isRecurring ? meters : Meters.NONE)
                 .counter(
                         "dispatch.recurring.skipped",
-                        "Runs of recurring jobs that have used up their attempts here",
+                        "Failing runs that recurring jobs have skipped here",
                         "kind",
                         kind);
         this.handledGiveUps = (isRecurring ? Meters.NONE : meters)

@@ -121,7 +121,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB", "H2"}) // SQLite has no users
+    @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB"}) // SQLite has no users, and H2 needs an admin
     void userWhoMayNotCreateTablesWorksOnceTheScriptsHaveRun(TestDatabase database) throws IOException {
         String url = database.create(folder);
         sql(url).execute("CREATE TABLE invoices (id INTEGER)");

@@ -41,7 +41,7 @@ class DataSourceChoiceTests {
 
     @Test
     void refusalListsTheBeans() {
-        assertThatThrownBy(() -> choose("")).hasMessage("dispatch.store.type=application needs a DataSource bean");
+        assertThatThrownBy(() -> choose("")).hasMessageStartingWith("The application has no DataSource bean");
         add("orders", false);
         add("reports", false);
         beans.registerSingleton("text", "no database");

@@ -5,6 +5,7 @@ import static dev.dispatch.engine.store.tables.Checkpoints.workers;
 import static dev.dispatch.engine.store.tables.OpenStores.SITES;
 import static dev.dispatch.fixtures.TestDatabase.sql;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.store.WorkerStore;
@@ -17,11 +18,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** A commit to a file is on the disk when it returns. */
@@ -46,20 +44,15 @@ class EmbeddedDatabaseCommitsTests {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void userWhoMayNotFlushH2IsWarnedOnce(CapturedOutput output) {
+    void userWhoMayNotFlushH2IsRefused() {
         String url = TestDatabase.H2.create(folder);
         stores.opened(stores.pool(url));
         sql(url).execute("CREATE USER clerk PASSWORD '%s'; GRANT ALL ON SCHEMA PUBLIC TO clerk"
                 .formatted(PostgresqlServer.PASSWORD));
         HikariDataSource pool = stores.pool(url);
         pool.setUsername("clerk");
-        WorkerTable table = stores.opened(pool);
 
-        OpenStores.save(table, "Ada");
-        OpenStores.save(table, "Bob");
-
-        assertThat(output).containsOnlyOnce("this user may not flush its file");
+        assertThatThrownBy(() -> stores.opened(pool)).hasMessageContainingAll("may not flush its file", "admin rights");
     }
 
     @Test

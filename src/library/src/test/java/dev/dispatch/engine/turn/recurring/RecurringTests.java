@@ -139,6 +139,43 @@ class RecurringTests {
                 });
     }
 
+    static class BadFirstRun {
+        final List<Instant> attempts = new ArrayList<>();
+        final List<WorkerGaveUpEvent> events = new ArrayList<>();
+
+        @Recurring(every = "${every:}", cron = "${cron:}", zone = "UTC", name = "report")
+        void report(Turn turn) throws IOException {
+            attempts.add(turn.dueAt());
+            if (turn.dueAt().equals(attempts.get(0))) {
+                throw new IOException("The file of that day is broken");
+            }
+        }
+
+        @EventListener
+        void on(WorkerGaveUpEvent event) {
+            events.add(event);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"every=10s, PT10S", "every=1h, PT1H", "cron=0 0 2 * * *, P1D"})
+    void failingRunIsRetriedUntilTheNextIsDueAndThenSkipped(String schedule, Duration period) {
+        runner.withUserConfiguration(BadFirstRun.class)
+                .withPropertyValues(schedule)
+                .run(context -> {
+                    jobs(context).pass(period.multipliedBy(5).dividedBy(2));
+
+                    BadFirstRun job = context.getBean(BadFirstRun.class);
+                    Instant first = job.attempts.get(0);
+                    assertThat(job.attempts).startsWith(first, first);
+                    assertThat(job.attempts.stream().distinct())
+                            .containsExactly(first, first.plus(period), first.plus(period.multipliedBy(2)));
+                    assertThat(job.events)
+                            .singleElement()
+                            .matches(event -> event.failure().contains("is broken"));
+                });
+    }
+
     @Test
     void timeoutIsAnHourUnlessTheKindOrTheJobSetsIt() {
         MockEnvironment environment = new MockEnvironment().withProperty("dispatch.recurring.long.timeout", "5h");

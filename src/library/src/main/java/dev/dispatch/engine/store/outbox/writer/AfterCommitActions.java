@@ -2,15 +2,13 @@ package dev.dispatch.engine.store.outbox.writer;
 
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.worker.Workers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -19,7 +17,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class AfterCommitActions implements TransactionSynchronization {
 
-    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+    private static final ThreadLocal<@Nullable Boolean> RUNNING = new ThreadLocal<>();
 
     private final List<Runnable> actions = new ArrayList<>();
 
@@ -27,7 +25,7 @@ final class AfterCommitActions implements TransactionSynchronization {
      * The workers for which the transaction has written rows. A savepoint removes none, because a needless wake-up call
      * does no harm.
      */
-    private final Map<WakeUpBatcher, Set<WorkerId>> written = new HashMap<>();
+    private final Map<OutboxWriter, Set<WorkerId>> written = new HashMap<>();
 
     /** The number of actions at each savepoint. */
     private final Map<Object, Integer> savepoints = new HashMap<>();
@@ -51,8 +49,8 @@ final class AfterCommitActions implements TransactionSynchronization {
     }
 
     /** Wakes the owner of a row's worker after the commit. */
-    void wake(WakeUpBatcher owners, OutboxRow row) {
-        written.computeIfAbsent(owners, first -> new HashSet<>()).add(row.workerId());
+    void wake(OutboxWriter writer, OutboxRow row) {
+        written.computeIfAbsent(writer, first -> new HashSet<>()).add(row.workerId());
         onlyEnlists &= row.operation() == OutboxRow.Operation.ENLIST;
     }
 
@@ -107,12 +105,29 @@ final class AfterCommitActions implements TransactionSynchronization {
     public void afterCompletion(int status) {
         suspend();
         if (status == STATUS_COMMITTED) {
-            if (!hasSeenCommitBegin && !written.isEmpty()) {
-                log.error(
-                        "onCommit() was called in afterCommit(), where Spring commits nothing more; the change is lost if the pool has auto-commit off. Use REQUIRES_NEW or a @TransactionalEventListener");
+            if (!hasSeenCommitBegin) {
+                // The rows come from a callback in afterCommit(), where Spring commits nothing more
+                written.keySet().forEach(OutboxWriter::commitLateRows);
             }
-            written.forEach((owners, workers) -> owners.wake(workers, onlyEnlists));
-            actions.forEach(Runnable::run);
+            written.forEach((writer, workers) -> writer.wake(workers, onlyEnlists));
+            runActions();
         }
+    }
+
+    private void runActions() {
+        boolean isNested = areRunning();
+        RUNNING.set(true);
+        try {
+            actions.forEach(Runnable::run);
+        } finally {
+            if (!isNested) {
+                RUNNING.remove();
+            }
+        }
+    }
+
+    /** Whether this thread runs the actions of a committed transaction. */
+    static boolean areRunning() {
+        return RUNNING.get() != null;
     }
 }

@@ -10,8 +10,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Inspects the connection that Spring has bound to this thread for one data source. Unlike {@link CurrentTransaction},
- * it needs the JDBC classes of Spring. It uses reflection, because Spring does not expose this state, and because JPA
+ * Inspects the connection that Spring has bound to this thread for one data source. Only its static methods work
+ * without the JDBC classes of Spring. It uses reflection, because Spring does not expose this state, and because JPA
  * may be absent.
  */
 final class BoundConnection {
@@ -31,7 +31,8 @@ final class BoundConnection {
     /** Whether JPA has already ended the transaction, so that nobody would commit another row. */
     boolean hasTransactionEnded() {
         return TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder
-                && isEndedByJpa(holder);
+                && !hasBegun(holder)
+                && isEndedByJpa();
     }
 
     /**
@@ -54,13 +55,10 @@ final class BoundConnection {
     }
 
     /**
-     * Whether JPA has ended the transaction of a connection. Hibernate calls its post-commit listeners before Spring
+     * Whether JPA has ended the transaction of this thread. Hibernate calls its post-commit listeners before Spring
      * learns of that.
      */
-    private static boolean isEndedByJpa(ConnectionHolder connection) {
-        if (hasBegun(connection)) {
-            return false; // by a manager for JDBC
-        }
+    static boolean isEndedByJpa() {
         List<Object> transactions = TransactionSynchronizationManager.getResourceMap().values().stream()
                 .filter(resource -> holdsEntityManager(resource) && hasBegun(resource))
                 .map(holder -> call(call(holder, "getEntityManager"), "getTransaction"))

@@ -3,6 +3,7 @@ package dev.dispatch.engine.store.outbox.writer;
 import java.util.Objects;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.test.context.transaction.TestTransaction;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -16,6 +17,9 @@ public final class CurrentTransaction {
     private static final boolean ARE_PRESENT = ClassUtils.isPresent(
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             CurrentTransaction.class.getClassLoader());
+
+    private static final boolean HAS_TEST_CLASSES = ClassUtils.isPresent(
+            "org.springframework.test.context.transaction.TestTransaction", CurrentTransaction.class.getClassLoader());
 
     private CurrentTransaction() {}
 
@@ -37,6 +41,43 @@ public final class CurrentTransaction {
 
     public static boolean isWriting() {
         return isActive() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+    }
+
+    /**
+     * Whether a rollback may still undo the work of this thread. The transaction that Spring wraps around a test does
+     * not count, because a test enlists its workers there.
+     */
+    public static boolean mayRollBack() {
+        return isWriting() && !isCompleted() && !isManagedByTest();
+    }
+
+    /** Whether this thread runs a listener or a callback of a transaction that has already ended. */
+    public static boolean isCompleted() {
+        if (!ARE_PRESENT) {
+            return false;
+        }
+        if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+            return AfterCommitActions.areRunning(); // JTA may call them outside of Spring's transaction
+        }
+        return !isActive() || isInAfterCommit() || BoundConnection.isEndedByJpa();
+    }
+
+    /**
+     * Spring has no state for the phase of {@code TransactionSynchronization.afterCommit}, so only the stack shows it.
+     * A transaction that such a callback has begun is nearer to the top.
+     */
+    private static boolean isInAfterCommit() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.filter(
+                                frame -> frame.getClassName().startsWith("org.springframework.transaction."))
+                        .map(StackWalker.StackFrame::getMethodName)
+                        .findFirst())
+                .filter("invokeAfterCommit"::equals)
+                .isPresent();
+    }
+
+    private static boolean isManagedByTest() {
+        return HAS_TEST_CLASSES && TestTransaction.isActive();
     }
 
     /** The name of the transaction, for messages. */

@@ -10,12 +10,12 @@ import dev.dispatch.grid.sql.session.StoreJdbcTemplate;
 import dev.dispatch.grid.sql.session.WaitListener;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Types;
 import java.util.Objects;
 import java.util.function.Predicate;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.SqlParameterValue;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -68,13 +68,22 @@ public final class OutboxInserter {
 
     /** Writes and commits a row on the connection of this thread, whose transaction has ended. */
     void addAndCommit(OutboxRow row) {
-        jdbc.execute((ConnectionCallback<Connection>) connection -> {
+        jdbc.execute((Connection connection) -> {
             add(new JdbcTemplate(new SingleConnectionDataSource(connection, true)), row);
-            if (!connection.getAutoCommit()) {
-                connection.commit();
-            }
-            return connection;
+            return commit(connection);
         });
+    }
+
+    /** Commits the rows that this thread has written after the end of its transaction. */
+    void commit() {
+        jdbc.execute((Connection connection) -> commit(connection));
+    }
+
+    private static Connection commit(Connection connection) throws SQLException {
+        if (!connection.getAutoCommit()) {
+            connection.commit();
+        }
+        return connection;
     }
 
     /**

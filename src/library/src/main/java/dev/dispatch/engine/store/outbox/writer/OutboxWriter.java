@@ -2,6 +2,7 @@ package dev.dispatch.engine.store.outbox.writer;
 
 import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -33,9 +34,17 @@ public final class OutboxWriter {
             owners.wake(Set.of(row.workerId()), row.operation() == OutboxRow.Operation.ENLIST);
         } else {
             outbox.add(row);
-            AfterCommitActions.ofCurrentTransaction().wake(owners, row);
+            AfterCommitActions.ofCurrentTransaction().wake(this, row);
         }
         return true;
+    }
+
+    void wake(Set<WorkerId> workers, boolean onlyEnlists) {
+        owners.wake(workers, onlyEnlists);
+    }
+
+    void commitLateRows() {
+        outbox.commit();
     }
 
     /** Like {@link OutboxInserter#addBehindOthers}, and wakes the owner if it has written the row. */

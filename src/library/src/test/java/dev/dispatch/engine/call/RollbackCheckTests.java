@@ -1,0 +1,217 @@
+package dev.dispatch.engine.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import dev.dispatch.worker.Receiver;
+import dev.dispatch.worker.Schedule;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.TestWorkers;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.Workers;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+class RollbackCheckTests {
+    record Deposit(@Nullable String idempotencyKey) implements WorkerMessage<Integer> {}
+
+    final class AccountWorker implements Receiver<Integer, Deposit> {
+        @Override
+        public Integer receive(Integer balance, Deposit deposit, Turn turn) {
+            return balance + 1;
+        }
+
+        @Override
+        public Integer turn(Integer balance, Turn turn) {
+            inTurn.run();
+            return balance;
+        }
+
+        @Override
+        public Schedule schedule(Integer balance) {
+            return Schedule.never();
+        }
+    }
+
+    static class Transactions {
+        @Bean
+        static JdbcTransactionManager transactionManager() {
+            return new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+        }
+    }
+
+    private final JdbcTransactionManager manager = Transactions.transactionManager();
+    private final TestWorkers<Integer> accounts = new TestWorkers<>(new AccountWorker(), Integer.class, Instant.EPOCH);
+    private Runnable inTurn = () -> {};
+
+    @BeforeEach
+    void enlist() {
+        accounts.enlist(Map.of("Ada", 0, "Bob", 0));
+    }
+
+    static Stream<Arguments> changes() {
+        return Stream.of(
+                change("enlist", "enlist", workers -> workers.enlist("Eve", 1)),
+                change("enlist", "enlist", workers -> workers.enlist(Map.of("Eve", 1))),
+                change("put", "put", workers -> workers.put("Ada", 1)),
+                change("update", "send", workers -> workers.update("Ada", balance -> 1)),
+                change("send", "send", workers -> workers.send("Ada", new Deposit("key"))),
+                change("run", "run", workers -> workers.run("Ada")),
+                change("terminate", "terminate", workers -> workers.terminate("Ada")));
+    }
+
+    private static Arguments change(String method, String deferred, Consumer<Workers<Integer>> change) {
+        return arguments(method, deferred, change);
+    }
+
+    @ParameterizedTest
+    @MethodSource("changes")
+    void changeInAWritingTransactionIsRefused(String method, String deferred, Consumer<Workers<Integer>> change) {
+        inTurn = () -> accounts.terminate("Bob");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> in(TransactionDefinition.PROPAGATION_REQUIRED, () -> change.accept(accounts)))
+                .withMessageStartingWith(method + " of test is not allowed in the transaction")
+                .withMessageContainingAll("use onCommit()." + deferred + ".", "NOT_SUPPORTED");
+
+        accounts.pass(Duration.ZERO);
+        assertThat(accounts.stream().map(Status::state)).containsExactly(0, 0);
+    }
+
+    @Test
+    void changeThatMustSurviveARollbackSuspendsTheTransaction() {
+        new TransactionTemplate(manager).executeWithoutResult(status -> {
+            in(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, () -> accounts.put("Ada", 1));
+            status.setRollbackOnly();
+        });
+
+        assertThat(balance("Ada")).isOne();
+    }
+
+    @Test
+    void readOnlyTransactionRefusesNothing() {
+        TransactionTemplate reading = new TransactionTemplate(manager);
+        reading.setReadOnly(true);
+
+        reading.executeWithoutResult(status -> accounts.put("Ada", 1));
+
+        assertThat(balance("Ada")).isOne();
+    }
+
+    @Test
+    void callbacksAfterTheCommitMayChangeWorkers() {
+        with(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                accounts.put("Ada", 1);
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                accounts.put("Bob", 1);
+            }
+        });
+
+        assertThat(accounts.stream().map(Status::state)).containsExactly(1, 1);
+    }
+
+    @Test
+    void callbackBeforeTheCommitIsRefused() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> with(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean readOnly) {
+                        accounts.put("Ada", 1);
+                    }
+                }))
+                .withMessageStartingWith("put of test is not allowed");
+    }
+
+    @Test
+    void newTransactionOfACallbackIsRefused() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> with(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        in(TransactionDefinition.PROPAGATION_REQUIRES_NEW, () -> accounts.put("Ada", 1));
+                    }
+                }))
+                .withMessageStartingWith("put of test is not allowed");
+    }
+
+    @Test
+    void turnMaySendOnlyMessagesWithKeys() {
+        inTurn = () -> {
+            accounts.send("Bob", new Deposit("key"));
+            accounts.send("Bob", new Deposit(null));
+        };
+
+        accounts.run("Ada");
+        accounts.pass(Duration.ofMinutes(1));
+
+        assertThat(accounts.find("Ada").orElseThrow().lastFailure()).contains("use afterTurn(turn).send");
+        assertThat(balance("Bob")).isOne();
+    }
+
+    @Test
+    void transactionalTurnIsToldOfAfterTurn() {
+        inTurn = () -> in(TransactionDefinition.PROPAGATION_REQUIRED, () -> accounts.put("Bob", 1));
+
+        accounts.run("Ada");
+        accounts.pass(Duration.ZERO);
+
+        assertThat(accounts.find("Ada").orElseThrow().lastFailure()).contains("use afterTurn(turn).put");
+    }
+
+    @Nested
+    @SpringJUnitConfig(Transactions.class)
+    @Transactional
+    class InTheTransactionOfATest {
+        @Test
+        void changesAreAllowed() {
+            assertThat(TransactionSynchronizationManager.isActualTransactionActive())
+                    .isTrue();
+
+            accounts.put("Ada", 1);
+
+            assertThat(balance("Ada")).isOne();
+        }
+    }
+
+    private void with(TransactionSynchronization callback) {
+        in(
+                TransactionDefinition.PROPAGATION_REQUIRED,
+                () -> TransactionSynchronizationManager.registerSynchronization(callback));
+    }
+
+    private void in(int propagation, Runnable work) {
+        TransactionTemplate transaction = new TransactionTemplate(manager);
+        transaction.setPropagationBehavior(propagation);
+        transaction.executeWithoutResult(status -> work.run());
+    }
+
+    private int balance(String name) {
+        return accounts.find(name).orElseThrow().state();
+    }
+}
