@@ -49,7 +49,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
@@ -79,8 +78,6 @@ public class KindWorkers<S> implements Workers<S> {
      * A large batch of new workers is sent in chunks of this size, some 20,000 small workers. More would delay turns.
      */
     private static final int CHUNK_BYTES = 5_000_000;
-
-    private static final int LOGGED_UNREADABLE = 10;
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
@@ -443,23 +440,7 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public Stream<Status<S>> stream() {
         onCommit.awaitAllListeners();
-        AtomicLong unreadable = new AtomicLong();
-        return rosters.workers().flatMap(worker -> {
-            try {
-                return status(worker).stream();
-            } catch (UnreadableStateException e) {
-                logSkipped(e, unreadable.incrementAndGet());
-                return Stream.empty();
-            }
-        });
-    }
-
-    private void logSkipped(UnreadableStateException failure, long count) {
-        if (count <= LOGGED_UNREADABLE) {
-            log.warn("A stream skips {}; Workers.put replaces the state", failure.getMessage());
-        } else if (count == LOGGED_UNREADABLE + 1) {
-            log.warn("A stream skips more workers of {} whose states cannot be read; they are not logged", kind.name());
-        }
+        return rosters.workers().flatMap(worker -> status(worker).stream());
     }
 
     @Override

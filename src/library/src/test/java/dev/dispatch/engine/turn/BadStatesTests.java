@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.TestWorkers;
 import dev.dispatch.worker.UnreadableStateException;
-import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -17,13 +15,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** States that a later version cannot read, and batches with one bad worker. */
-@ExtendWith(OutputCaptureExtension.class)
 class BadStatesTests {
     private static final Instant START = Instant.parse("2027-03-01T00:00:00Z");
 
@@ -45,9 +38,6 @@ class BadStatesTests {
         }
     }
 
-    @RegisterExtension
-    final LoggedWarnings warnings = new LoggedWarnings(Workers.class);
-
     private final TestWorkers<Customer> customers = new TestWorkers<>(
             (customer, turn) -> new Customer(customer.plan(), customer.note(), customer.turns() + 1),
             Customer.class,
@@ -59,13 +49,15 @@ class BadStatesTests {
     }
 
     @Test
-    void unreadableStateIsNamedHidesNoOtherAndIsRepairedByPut(CapturedOutput log) {
+    void unreadableStateIsNamedAndIsRepairedByPut() {
         customers.enlist(Map.of("Ada", new Customer(Plan.GOLD), "Bob", new Customer(Plan.FREE)));
         isGoldRemoved = true;
         customers.pass(Duration.ofHours(5));
 
-        assertThat(customers.stream()).extracting(Status::name).containsExactly("Bob");
-        assertThat(log).contains("A stream skips Ada (test): Cannot read the state as Customer");
+        assertThatExceptionOfType(UnreadableStateException.class)
+                .isThrownBy(() -> customers.stream().toList())
+                .returns("Ada", UnreadableStateException::name);
+        assertThat(customers.find("Bob")).isPresent();
         assertThatExceptionOfType(UnreadableStateException.class)
                 .isThrownBy(() -> customers.find("Ada"))
                 .withMessageStartingWith("Ada (test): Cannot read the state as Customer")
@@ -78,6 +70,7 @@ class BadStatesTests {
         assertThat(customers.find("Ada").orElseThrow())
                 .returns(new Customer(Plan.FREE, "", 1), Status::state)
                 .returns(null, Status::lastFailure);
+        assertThat(customers.stream()).hasSize(2);
     }
 
     @Test

@@ -1,12 +1,14 @@
 package dev.dispatch.engine.turn.recurring;
 
 import dev.dispatch.worker.Status;
+import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -72,7 +74,7 @@ public final class JobReconciler implements Runnable {
             return;
         }
         try {
-            Set<String> living = workers.stream().map(Status::name).collect(Collectors.toSet());
+            Set<String> living = livingJobs();
             own.stream().filter(name -> !living.contains(name)).forEach(this::enlist);
             terminateOrphans(living, now);
             reconciledInstances = instances;
@@ -80,6 +82,21 @@ public final class JobReconciler implements Runnable {
         } catch (WorkersUnavailableException e) {
             orphanedSince.clear(); // this instance may have been cut off from those that have the jobs
             log.debug("Could not reconcile the jobs; retrying", e);
+        }
+    }
+
+    /** Repairs each state that cannot be read. That loses nothing, because the state of a job is only its name. */
+    private Set<String> livingJobs() {
+        Set<String> repaired = new HashSet<>();
+        while (true) {
+            try {
+                return workers.stream().map(Status::name).collect(Collectors.toSet());
+            } catch (UnreadableStateException e) {
+                if (!repaired.add(e.name())) {
+                    throw e;
+                }
+                workers.put(e.name(), new Job(e.name()));
+            }
         }
     }
 

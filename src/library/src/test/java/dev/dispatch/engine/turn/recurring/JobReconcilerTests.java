@@ -10,7 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.springframework.util.Assert;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 class JobReconcilerTests {
     private final TestWorkers<Job> workers =
@@ -38,6 +45,27 @@ class JobReconcilerTests {
         }
 
         assertThat(jobsAfter(1)).containsExactly("own");
+    }
+
+    @Test
+    void unreadableStateIsRepairedAndStopsNoOtherJob() {
+        AtomicBoolean isDamaged = new AtomicBoolean();
+        JsonMapper mapper = JsonMapper.builder()
+                .addModule(new SimpleModule().addDeserializer(String.class, new ValueDeserializer<>() {
+                    @Override
+                    public String deserialize(JsonParser json, DeserializationContext context) {
+                        Assert.state(!isDamaged.get() || !json.getString().equals("damaged"), "Damaged");
+                        return json.getString();
+                    }
+                }))
+                .build();
+        TestWorkers<Job> jobs = new TestWorkers<>((job, turn) -> job, Job.class, Instant.EPOCH, mapper);
+        jobs.enlist("first", new Job("damaged"));
+        isDamaged.set(true);
+
+        new JobReconciler(jobs, Set.of("first", "second"), Map::of, jobs::now).run();
+
+        assertThat(jobs.stream().map(Status::state)).containsExactlyInAnyOrder(new Job("first"), new Job("second"));
     }
 
     private List<String> jobsAfter(int ticks) {
