@@ -26,20 +26,32 @@ import org.slf4j.LoggerFactory;
  * only one thread may call {@link #refresh} and {@link #foreign}.
  */
 final class KindDirectory {
-    /** The settings of a kind that also matter at an instance which takes none of its turns. */
-    record Description(String name, long timeoutMillis, long keepEndedMillis, int maxMessages, boolean isRecurring) {
+    /**
+     * The settings of a kind that also matter at an instance which takes none of its turns.
+     *
+     * @param stateType the fingerprint of the type of its states
+     */
+    record Description(
+            String name,
+            long timeoutMillis,
+            long keepEndedMillis,
+            int maxMessages,
+            boolean isRecurring,
+            String stateType) {
         static Description of(WorkerKind<?> kind) {
             return new Description(
                     kind.name(),
                     kind.settings().timeout().toMillis(),
                     kind.settings().keepEnded().toMillis(),
                     kind.settings().maxMessages(),
-                    kind.isRecurring());
+                    kind.isRecurring(),
+                    kind.codec().fingerprint());
         }
 
         /** One line of the attribute. */
         private String format() {
-            return name + "\t" + timeoutMillis + "\t" + keepEndedMillis + "\t" + maxMessages + "\t" + isRecurring;
+            return name + "\t" + timeoutMillis + "\t" + keepEndedMillis + "\t" + maxMessages + "\t" + isRecurring + "\t"
+                    + stateType;
         }
 
         private static Description parse(String line) {
@@ -49,7 +61,8 @@ final class KindDirectory {
                     Long.parseLong(fields[1]),
                     Long.parseLong(fields[2]),
                     Integer.parseInt(fields[3]),
-                    Boolean.parseBoolean(fields[4]));
+                    Boolean.parseBoolean(fields[4]),
+                    fields[5]);
         }
     }
 
@@ -97,6 +110,14 @@ final class KindDirectory {
                 .filter(member -> kindsOf(member).contains(kind))
                 .map(MemberConfig::processOf)
                 .toList();
+    }
+
+    /** Whether an instance has a kind with another type of states. An instance that only calls writes states too. */
+    boolean hasOtherStateType(String kind, String stateType) {
+        return cluster.getMembers().stream()
+                .flatMap(member -> names(member, MemberConfig.KINDS).stream())
+                .filter(line -> line.startsWith(kind + "\t"))
+                .anyMatch(line -> !Description.parse(line).stateType().equals(stateType));
     }
 
     /** Logs a warning for each present or future instance that lacks a kind or a job of this instance. */

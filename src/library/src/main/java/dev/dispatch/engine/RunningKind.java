@@ -114,6 +114,8 @@ public final class RunningKind {
                 "The instance where this worker belongs has not loaded it yet");
         if (hasBean()) {
             NamingStrategyCheck.run(kind, rosters, instances.processes().size() > 1, store);
+            String stateType = kind.codec().fingerprint();
+            kind.codec().otherVersions().lookUpIn(() -> shared.directory().hasOtherStateType(kind.name(), stateType));
         }
         if (kind.settings().awaitStore() && store.isEmpty()) {
             throw new StartRefusedException(

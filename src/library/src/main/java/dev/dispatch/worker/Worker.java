@@ -33,11 +33,11 @@ package dev.dispatch.worker;
  *   <li>An {@code Optional} that is null comes back empty.
  *   <li>A field of type {@code Object} can hold only the types of JSON. A {@code Long} in such a field can come back as
  *       an {@code Integer}, so cast it to {@code Number}.
- *   <li>Jackson 3 writes an enum constant as its {@code toString()}, unless {@code @JsonProperty} pins another text. If
- *       that method returns a label, Dispatch reads both the label and the name, except for a text that fits two
- *       constants. An enum with a {@code @JsonCreator} decides that itself.
+ *   <li>Jackson 3 writes an enum constant as its {@code toString()}. If that method returns a label, pin the stored
+ *       text with {@code @JsonProperty}, so that you can reword the label.
  *   <li>The annotations and the {@code JsonNode} of {@code com.fasterxml.jackson.databind} belong to Jackson 2. Use
- *       those of {@code tools.jackson.databind}.
+ *       those of {@code tools.jackson.databind}. For Lombok's {@code @Jacksonized}, add
+ *       {@code lombok.jacksonized.jacksonVersion += 3} to {@code lombok.config}.
  *   <li>Kotlin needs {@code jackson-module-kotlin}. For {@code kotlin.time.Duration}, declare a {@code KotlinModule}
  *       bean with {@code KotlinFeature.UseJavaDurationConversion}.
  * </ul>
@@ -46,44 +46,27 @@ package dev.dispatch.worker;
  * keeps its scale, a time keeps its zone, and an empty list does not become null. Your own format or serializer may
  * truncate a time, but must not round a number.
  *
- * <p>A turn that fails on its state repeats its side effects. So Dispatch also checks the types of states and messages
- * at the start and in {@link TestWorkers}. It warns about fields that it would lose, annotations of Jackson 2, and
- * enums with labels. It checks every message class, but not the subtypes of a state or a field. It also skips types
- * that your own code deserializes, such as an enum with a {@code @JsonCreator}.
- *
  * <h2>Deploys</h2>
  *
- * <p>An instance preserves the fields that only another version knows, also with {@code ignoreUnknown}. If it changes a
- * collection, these fields follow their element. It recognizes an element by the first of these signs:
+ * <p>An instance preserves the fields that only another version knows, also with {@code ignoreUnknown}. These fields
+ * stay with their object:
  *
- * <ol>
- *   <li>The same {@code id}. An element with another {@code id} inherits nothing.
- *   <li>The element is unchanged, or nothing in its list has changed but the field {@code status}.
- *   <li>The same key. A key is a field whose values are unique in the collection: {@code sku}, {@code name},
- *       {@code title}, {@code email}, {@code url}, {@code uuid}, {@code key}, or a field such as {@code orderId}.
- *       Another unique field can take its place if all its values stay in their positions, like the days of a week.
- *   <li>The same position, if a list keeps its size and no recognized element has moved.
- *   <li>Otherwise the same unique text, if no other text disagrees.
- *   <li>The element is the only one that has changed in a set.
- * </ol>
+ * <ul>
+ *   <li>An element of a collection is the same object if it has the same unique {@code id}, or if it is unchanged. An
+ *       {@code id} that is empty, zero or a small negative number does not count.
+ *   <li>The value of a field or of a map's key is the same object, unless its {@code id} or its subtype changes, or the
+ *       former state had the new value in another place.
+ * </ul>
  *
- * <p>Any other element loses such fields, and the instance warns once. Without an {@code id}, a replaced element looks
- * like a changed one, and inherits them. A value that moves to another field or collection loses them. An object in a
- * field or in a map keeps them, even if its {@code id} changes. A type with {@code @JsonFormat(shape = ARRAY)} has no
- * field names, so it loses the values that only another version knows.
- *
- * <p>In doubt, an instance drops a field, and does not fail the turn. A failure could block the worker for ever,
- * because no later version knows a removed field. A state keeps an unknown enum constant, because an instance cannot
- * tell a removed constant from one that a newer version has added.
+ * <p>If such an object disappears while another one appears, the instance cannot tell whether they are the same. The
+ * attempt then waits without counting, as long as any instance has another version of the state's type. Versions differ
+ * if the fields or constants of that type differ, at any depth and in its declared subtypes. If no other version runs,
+ * the instance drops the fields, and logs that with the worker's name.
  *
  * <p>An unknown enum constant is read as the {@code @JsonEnumDefaultValue}, if the mapper or the field enables
  * {@code READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE}. A primitive reads null as 0 or false, if the mapper disables
  * {@code FAIL_ON_NULL_FOR_PRIMITIVES}. The stored value stays until the field changes, or {@link Workers#put} replaces
  * the state. If several keys of a map are read as the default, the worker sees only the value of the last one.
- *
- * <p>If a number becomes an {@code Instant} or a {@code Duration}, Jackson reads it as seconds by default. An absurd
- * year makes the state unreadable, but nothing shows the wrong unit of a {@code Duration}. So convert such a field with
- * {@code @JsonDeserialize}.
  *
  * <p>The start is refused if the naming strategy of the mapper has changed. A custom strategy that only adds a prefix
  * or suffix is not detected, so add {@code @JsonAlias} with the old names before you deploy one.

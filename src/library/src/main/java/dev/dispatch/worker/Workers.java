@@ -193,8 +193,10 @@ public interface Workers<S> {
     Optional<Ended<S>> findEnded(String name);
 
     /**
-     * All workers, in no order. Workers that change meanwhile are returned in an earlier or in their later state. Skips
-     * and logs workers whose state does not fit the type.
+     * All workers, in no order. Workers that change meanwhile are returned in an earlier or in their later state.
+     *
+     * <p>The stream throws an {@link UnreadableStateException} when it reaches a state that does not fit the type. The
+     * exception has the worker's name, for a repair with {@link #put}.
      */
     Stream<Status<S>> stream();
 
@@ -218,7 +220,8 @@ public interface Workers<S> {
      * @throws IllegalStateException if called from a turn while that worker is running: two turns could wait for each
      *     other
      * @throws WorkersUnavailableException if waiting callers hold all connections of a pool while a turn of this kind
-     *     waits for one; see {@link #call}
+     *     waits for one; see {@link #call}. Also during a deploy, if the change would lose a field that only
+     *     {@linkplain Worker another version} knows
      */
     S update(String name, UnaryOperator<S> change);
 

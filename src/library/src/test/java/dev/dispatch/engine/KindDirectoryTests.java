@@ -17,8 +17,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class KindDirectoryTests {
-    private static final Description DEVICES = new Description("devices", 1, 1, 1, false);
-    private static final Description MAILS = new Description("mails", 1_000, 2_000, 7, true);
+    private static final Description DEVICES = new Description("devices", 1, 1, 1, false, "a");
+    private static final Description MAILS = new Description("mails", 1_000, 2_000, 7, true, "b");
 
     private final Cluster cluster = mock();
     private final KindDirectory directory = new KindDirectory(cluster, process -> this.isListed);

@@ -44,8 +44,8 @@ import java.util.stream.Stream;
  */
 final class WireSamples {
     static final List<KindDirectory.Description> KINDS = List.of(
-            new KindDirectory.Description("first", 1, 2, 3, true),
-            new KindDirectory.Description("second", 4, 5, 6, false));
+            new KindDirectory.Description("first", 1, 2, 3, true, "a"),
+            new KindDirectory.Description("second", 4, 5, 6, false, "b"));
 
     private static final long NOW = 1_800_000_000_000L;
     private static final byte[] STATE = {'{', '}'};

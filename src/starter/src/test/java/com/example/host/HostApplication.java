@@ -1,5 +1,6 @@
 package com.example.host;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
 import dev.dispatch.worker.Schedule;
@@ -96,20 +97,29 @@ public class HostApplication {
         @Bean
         ApplicationRunner counterEnlistment(Workers<Count> counters) {
             String version = SpringBootVersion.getVersion();
-            return arguments -> IntStream.range(0, 50)
-                    .forEach(n -> counters.enlist(version + "-" + n, new Count(version, 0, Unit.TURN)));
+            return arguments -> {
+                IntStream.range(0, 50)
+                        .forEach(n -> counters.enlist(version + "-" + n, new Count(version, 0, Unit.TURN)));
+                try {
+                    counters.enlist("refused", new Count(version, 0, Unit.LAP));
+                } catch (IllegalArgumentException e) {
+                    System.out.println(e.getMessage());
+                }
+            };
         }
     }
 
     public record Count(String origin, int turns, Unit unit) {}
 
-    /** Has a label, so that the check of types has something to find. */
+    /** Only one of its labels is pinned, so Dispatch refuses the other. */
     public enum Unit {
-        TURN;
+        @JsonProperty("turns")
+        TURN,
+        LAP;
 
         @Override
         public String toString() {
-            return "turns";
+            return this == TURN ? "turns" : "laps";
         }
     }
 }

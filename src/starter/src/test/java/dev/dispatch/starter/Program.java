@@ -51,16 +51,9 @@ record Program(Process process, Path log) implements AutoCloseable {
         assertThat(output()).contains(text);
     }
 
-    /** Asserts that the checks at the start have had nothing to say about the program's workers and their types. */
+    /** Asserts that the checks at the start have had nothing to say about the program's workers. */
     void assertNoFindings() throws IOException {
-        assertThat(output())
-                .doesNotContain(
-                        "is stored by its toString()",
-                        "Jackson would lose",
-                        "Jackson cannot read",
-                        "ignores Jackson 2's",
-                        "Cannot check the type",
-                        "never runs");
+        assertThat(output()).doesNotContain("never runs");
     }
 
     /** Waits for the end, and returns the output. */

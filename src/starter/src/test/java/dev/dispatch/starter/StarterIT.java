@@ -119,13 +119,11 @@ class StarterIT {
 
     @ParameterizedTest
     @CsvSource({"CACHE_API", "OWN_HAZELCAST", "MINIMAL"})
-    void typesAreCheckedOnAllVersionsOfSpringBoot4(Host host) throws IOException {
+    void statesAreCheckedOnAllVersionsOfSpringBoot4(Host host) throws IOException {
         Program instance = start(host, With.STARTER);
         instance.awaitOutput(HostApplication.READY);
 
-        assertThat(instance.output())
-                .contains("HostApplication$Unit is stored by its toString()")
-                .doesNotContain("Cannot check the type");
+        assertThat(instance.output()).contains("Count: unit is stored by its toString()");
     }
 
     /** A start takes only some of the paths through the code. */

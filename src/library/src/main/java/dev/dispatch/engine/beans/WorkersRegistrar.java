@@ -7,7 +7,6 @@ import static java.util.stream.Collectors.toList;
 
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
-import dev.dispatch.engine.state.TypeCheck;
 import dev.dispatch.engine.turn.TurnObserver;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.MicrometerTracePropagator;
@@ -59,10 +58,9 @@ public record WorkersRegistrar(
         List<WorkerBean> workers = WorkerBean.findAll(beans);
         List<RecurringMethod> jobs = RecurringMethod.findAll(beans);
         List<String> kinds = new ArrayList<>();
-        TypeCheck types = new TypeCheck();
         for (WorkerBean bean : workers) {
             kinds.add(bean.kind());
-            registerWorkers(registry, bean.kind(), bean.state(), true, () -> kind(beans, bean, types));
+            registerWorkers(registry, bean.kind(), bean.state(), true, () -> kind(beans, bean));
         }
         if (!jobs.isEmpty()) {
             String kind = jobKind(beans, kinds);
@@ -139,14 +137,13 @@ public record WorkersRegistrar(
     }
 
     @SuppressWarnings("unchecked") // the bean has declared its type
-    private static <S> WorkerKind<S> kind(BeanFactory beans, WorkerBean bean, TypeCheck types) {
+    private static <S> WorkerKind<S> kind(BeanFactory beans, WorkerBean bean) {
         String kind = bean.kind();
         JsonMapper mapper = beans.getBeanProvider(JsonMapper.class)
                 .getIfUnique(() -> JsonMapper.builder().findAndAddModules().build());
         JavaType state = WorkerBean.typeArgument(mapper, bean.type(), Worker.class, 0);
         MessageCodec messages = ReceiverTypes.messagesOf(mapper, bean.type(), kind);
         StateCodec<S> states = new StateCodec<>(mapper, state);
-        types.warnAbout(mapper, state, messages);
         return new WorkerKind<S>(
                         kind,
                         SingletonSupplier.of(() -> (Worker<S>) beans.getBean(bean.name(), Worker.class)),

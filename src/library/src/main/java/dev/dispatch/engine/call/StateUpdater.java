@@ -92,7 +92,11 @@ final class StateUpdater<S> {
             throw new IllegalArgumentException(
                     "The state has no schedule: " + CauseChain.of(e).message(), e);
         }
-        return replace(worker, commands.deadline(worker), edited.state(), kind.write(edited.state(), edited));
+        return replace(
+                worker,
+                commands.deadline(worker),
+                edited.state(),
+                encoder.encode(worker.name(), edited.state(), edited));
     }
 
     /** Throws if a {@code put} from this thread would fail because both this thread and the worker are in a turn. */

@@ -3,9 +3,11 @@ package dev.dispatch.engine.call;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.state.StateCodec.Decoded;
+import dev.dispatch.engine.state.UnplacedFieldsException;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -54,7 +56,14 @@ record WorkerEncoder<S>(WorkerKind<S> kind) {
 
     /** Encodes a changed state, and keeps the fields of {@code before} that this version does not know. */
     byte[] encode(String name, S state, Decoded<S> before) {
-        return withNameInErrors(name, () -> kind.write(state, before));
+        try {
+            return withNameInErrors(name, () -> kind.write(name, state, before));
+        } catch (UnplacedFieldsException e) {
+            throw new WorkersUnavailableException(
+                    "'%s' (%s) is not updated. %s. Retry after the deploy, or give the elements of its collections an 'id'"
+                            .formatted(name, kind.name(), e.getMessage()),
+                    null);
+        }
     }
 
     private void requireState(String name, S state) {

@@ -54,17 +54,11 @@ final class EditedJson {
             former = STRICT.missingNode(); // the edit repairs it
         }
         for (String value : report.readAsDefaults()) {
-            if (!mentions(former, value)) {
+            if (!JsonTrees.mentions(former, value)) {
                 return "this version does not know the value %s".formatted(ReadReport.shorten(value));
             }
         }
         return findLoss("", written, STRICT.readTree(kept), List.of(former), report);
-    }
-
-    private static boolean mentions(JsonNode tree, String value) {
-        return tree.isContainer()
-                ? tree.has(value) || tree.valueStream().anyMatch(inner -> mentions(inner, value))
-                : JsonTrees.text(tree).equals(value);
     }
 
     /** {@code former} has the values that this path had before: one for each element of the arrays on the way. */

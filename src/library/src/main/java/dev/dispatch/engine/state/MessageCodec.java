@@ -31,7 +31,6 @@ public final class MessageCodec {
     private static final Pattern NAME = Pattern.compile("[^\\p{Cc}\\p{Cs}]{1,200}");
 
     private final Map<Class<?>, String> names = new HashMap<>();
-    private final List<JavaType> types = new ArrayList<>();
     private final Map<String, StateCodec<Object>> codecs = new TreeMap<>();
 
     private MessageCodec(JsonMapper mapper, JavaType root) {
@@ -43,7 +42,6 @@ public final class MessageCodec {
                     ? mapper.constructType(type)
                     : mapper.getTypeFactory().constructSpecializedType(root, type);
             names.put(type, name);
-            types.add(resolved);
             codecs.put(name, new StateCodec<>(mapper, resolved, true));
         });
     }
@@ -60,11 +58,6 @@ public final class MessageCodec {
     /** The concrete classes of the messages. */
     public Set<Class<?>> classes() {
         return Set.copyOf(names.keySet());
-    }
-
-    /** The {@link #classes} with their type arguments. */
-    List<JavaType> types() {
-        return types;
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.state;
 
 import dev.dispatch.engine.state.check.ComparedFields;
-import dev.dispatch.engine.state.check.Remedies;
+import dev.dispatch.engine.state.check.Refusals;
 import dev.dispatch.engine.state.check.RoundTripCheck;
 import dev.dispatch.engine.state.check.RoundTripDifference;
 import dev.dispatch.engine.state.exact.ExactDecimals;
@@ -12,7 +12,6 @@ import dev.dispatch.engine.state.unknown.UnknownFields;
 import dev.dispatch.worker.Workers;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -62,9 +61,10 @@ public final class StateCodec<S> {
 
     private final Class<?> type;
     private final ComparedFields fields = new ComparedFields();
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private final OtherVersions otherVersions = new OtherVersions();
+    private final SingletonSupplier<String> fingerprint;
     private final RoundTripCheck comparison;
-    private final Remedies remedies;
+    private final Refusals refusals;
     private final ObjectWriter exactWriter;
     private final SingletonSupplier<ObjectWriter> applicationWriter;
     private final SingletonSupplier<ObjectWriter> filteringWriter;
@@ -82,8 +82,9 @@ public final class StateCodec<S> {
         this.noun = isMessage ? "message" : "state";
         ObjectMapper exact = ExactMapper.from(mapper, type, fields, new FieldNameInspector(false), !isMessage);
         this.type = type.getRawClass();
+        this.fingerprint = SingletonSupplier.of(() -> TypeFingerprint.of(mapper.deserializationConfig(), type));
         this.comparison = new RoundTripCheck(fields, exact);
-        this.remedies = new Remedies(mapper);
+        this.refusals = new Refusals(mapper);
         this.exactWriter = exact.writerFor(type);
         // Lazy, because for @JsonInclude(NON_DEFAULT) its serializer creates an instance of the class
         this.applicationWriter =
@@ -94,6 +95,15 @@ public final class StateCodec<S> {
         this.reader = exact.readerFor(type);
         this.nameCheckingReader = ExactMapper.from(mapper, type, fields, new FieldNameInspector(true), !isMessage)
                 .readerFor(type);
+    }
+
+    /** A text that differs between two versions of the application if their states have different fields. */
+    public String fingerprint() {
+        return fingerprint.obtain();
+    }
+
+    public OtherVersions otherVersions() {
+        return otherVersions;
     }
 
     /**
@@ -108,8 +118,7 @@ public final class StateCodec<S> {
         } catch (RuntimeException e) {
             String namingMismatch = namingMismatch(json);
             throw new IllegalStateException(
-                    namingMismatch != null ? namingMismatch : cannotRead(Remedies.reason(e) + Remedies.forConstant(e)),
-                    e);
+                    namingMismatch != null ? namingMismatch : cannotRead(Refusals.ofRead(e)), e);
         }
         String namingMismatch = report.needsNameCheck() ? namingMismatch(json) : null;
         if (namingMismatch != null) {
@@ -130,21 +139,26 @@ public final class StateCodec<S> {
 
     /** Writes a state. Throws an {@link IllegalArgumentException} if it would not come back as it is. */
     public byte[] write(S state) {
-        return writeChecked(state, null);
+        return writeChecked(state, null, true);
     }
 
-    /** Writes a new state, and carries over the unknown fields of the state {@code before}. */
+    /**
+     * Writes a new state, and carries over the unknown fields of the state {@code before}.
+     *
+     * @throws UnplacedFieldsException if it cannot tell where such a field belongs
+     */
     public byte[] write(S state, Decoded<S> before) {
-        return writeChecked(state, before.report.hasUnknown() || before.report.hasDefaults() ? before : null);
+        return writeChecked(state, before.report.hasUnknown() || before.report.hasDefaults() ? before : null, true);
     }
 
-    private byte[] writeChecked(S state, @Nullable Decoded<S> before) {
+    /** {@code isStored} is false if the JSON only serves a comparison. */
+    private byte[] writeChecked(S state, @Nullable Decoded<S> before, boolean isStored) {
         try {
-            return writeChecked(exactWriter, state, before);
+            return writeChecked(exactWriter, state, before, isStored);
         } catch (IllegalArgumentException refusal) {
             // A deserializer or setter of the application may accept only what the application's mapper writes
             try {
-                return writeChecked(applicationWriter.obtain(), state, before);
+                return writeChecked(applicationWriter.obtain(), state, before, isStored);
             } catch (IllegalArgumentException e) {
                 refusal.addSuppressed(e);
                 throw refusal;
@@ -153,24 +167,35 @@ public final class StateCodec<S> {
     }
 
     /** Writes the JSON, reads it back, and compares that copy with the state. */
-    private byte[] writeChecked(ObjectWriter writer, S state, @Nullable Decoded<S> before) {
+    private byte[] writeChecked(ObjectWriter writer, S state, @Nullable Decoded<S> before, boolean isStored) {
         byte[] json;
+        Set<String> unplaced = Set.of();
         try {
-            json = before == null ? JsonBuffers.write(writer, state) : carryOver(writer, state, before);
+            if (before == null) {
+                json = JsonBuffers.write(writer, state);
+            } else {
+                UnknownFields unknown = new UnknownFields(writer, before.report);
+                // The turn may have changed the former state in place, so that state is read again
+                json = unknown.carryOver(before.json, parse(reader, before.json, new ReadReport()), state);
+                unplaced = unknown.unplaced();
+            }
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
                     cannotKeep("it cannot be written: %s. Mend that field or getter, or mark it with @JsonIgnore"
-                            .formatted(Remedies.reason(e))),
+                            .formatted(Refusals.reason(e))),
                     e);
         }
         RoundTripDifference difference;
         try {
-            difference = comparison.between(state, parse(reader, json, new ReadReport()));
+            difference = comparison.between(state, parse(reader, json, new ReadReport()), isStored ? json : null);
         } catch (RuntimeException e) {
-            throw new IllegalArgumentException(cannotKeep("it cannot be read back: " + remedies.reasonAndRemedy(e)), e);
+            throw new IllegalArgumentException(cannotKeep("it cannot be read back: " + refusals.ofReadBack(e)), e);
         }
         if (difference != null) {
-            throw new IllegalArgumentException(cannotKeep(difference.describe(remedies)));
+            throw new IllegalArgumentException(cannotKeep(difference.describe(refusals)));
+        }
+        if (!unplaced.isEmpty()) {
+            throw new UnplacedFieldsException(unplaced, json);
         }
         return json;
     }
@@ -182,7 +207,7 @@ public final class StateCodec<S> {
         try {
             S other = read(json).state();
             // Both ways, as a comparison allows a copy to have a coarser time
-            return comparison.between(state, other) == null && comparison.between(other, state) == null;
+            return comparison.between(state, other, null) == null && comparison.between(other, state, null) == null;
         } catch (IllegalStateException unreadable) {
             return false;
         }
@@ -209,20 +234,6 @@ public final class StateCodec<S> {
 
     // JSON that another version of the application has written
 
-    private byte[] carryOver(ObjectWriter writer, S state, Decoded<S> before) {
-        UnknownFields unknown = new UnknownFields(writer, before.report);
-        // The turn may have changed the former state in place, so that state is read again
-        byte[] json = unknown.carryOver(before.json, parse(reader, before.json, new ReadReport()), state);
-        if (unknown.lost() != null && !hasWarned.getAndSet(true)) {
-            log.warn(
-                    "Cannot tell whether an element in {} was changed or removed, so it loses '{}', which this version does not know."
-                            + " Give the elements a unique field 'id', or name a removed field in @JsonIgnoreProperties",
-                    type.getSimpleName(),
-                    unknown.lost());
-        }
-        return json;
-    }
-
     /**
      * Returns the names of the fields that the JSON had, at any depth, and that only another version of the application
      * knows.
@@ -241,7 +252,7 @@ public final class StateCodec<S> {
     private ReadReport reportOfOwnJson(S state) {
         ReadReport report = new ReadReport();
         try {
-            var unused = parse(reader, write(state), report);
+            var unused = parse(reader, writeChecked(state, null, false), report);
         } catch (IllegalArgumentException | JacksonException e) {
             // This version cannot have written the state, so the caller reports all that it has found
         }
@@ -273,7 +284,7 @@ public final class StateCodec<S> {
     byte[] writeWithoutComputed(S message) {
         byte[] filtered;
         try {
-            filtered = writeChecked(filteringWriter.obtain(), message, null);
+            filtered = writeChecked(filteringWriter.obtain(), message, null, true);
         } catch (IllegalArgumentException refusal) {
             return write(message); // a deserializer of the application may need a computed field
         }

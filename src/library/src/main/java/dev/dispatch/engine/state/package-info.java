@@ -1,7 +1,6 @@
 /**
  * Converts the states and messages of workers to JSON and back, without loss. Begin with {@link StateCodec}.
- * {@link MessageCodec} uses one such codec for each class of messages, and {@link TypeCheck} warns at the start about
- * types whose values would be refused.
+ * {@link MessageCodec} uses one such codec for each class of messages.
  *
  * <p>The codec builds on three packages, which the main path does not need to know:
  *

@@ -14,7 +14,6 @@ import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
-import dev.dispatch.engine.state.TypeCheck;
 import dev.dispatch.engine.turn.InlineTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.limits.RetryBackoff;
@@ -95,7 +94,6 @@ public final class ManualRoster<S> implements KindConnection<S> {
                 mapper, ResolvableType.forInstance(worker), worker.getClass().getName());
         WorkerKind<S> kind =
                 new WorkerKind<S>(name, () -> worker, new StateCodec<>(mapper, type), defaults).withMessages(messages);
-        new TypeCheck().warnAbout(mapper, type, messages);
         return new ManualRoster<>(kind, clock, (any, key, events) -> {});
     }
 

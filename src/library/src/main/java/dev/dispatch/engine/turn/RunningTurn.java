@@ -14,6 +14,7 @@ import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.StateCodec.Decoded;
+import dev.dispatch.engine.state.UnplacedFieldsException;
 import dev.dispatch.engine.turn.TurnTask.Ending;
 import dev.dispatch.engine.turn.limits.Pipeline;
 import dev.dispatch.engine.turn.observation.CauseChain;
@@ -47,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Pipeline}, {@link #follow} creates one more object of this class for each further message.
  */
 final class RunningTurn<S> implements Turn {
+    private static final long VERSION_WAIT_MILLIS = 2_000;
 
     /** The object that stands for the whole attempt in its {@link OpenAttempts}. Only a pipeline has others. */
     final RunningTurn<S> first;
@@ -154,18 +156,31 @@ final class RunningTurn<S> implements Turn {
             // The worker is not called at all if, for example, its message is a duplicate
             Ending early = task.prepare(control.beganAt());
             lookupNanos = pipeline == null ? 0 : nanoTime.getAsLong() - startNanos;
+            String wait = kind.codec().otherVersions().reasonToWait(name(), task::identity, entry.state());
             if (early != null) {
                 end(early, null, null);
+            } else if (wait != null) {
+                awaitOtherVersion(wait);
             } else {
                 Decoded<S> before = kind.codec().read(entry.state());
                 requests.addArgument(
                         before.state(), () -> kind.codec().read(entry.state()).state());
                 succeed(before, task.call(before.state(), this));
             }
+        } catch (UnplacedFieldsException e) {
+            requests.close();
+            kind.codec().otherVersions().addWait(name(), task.identity(), entry.state(), e.getMessage());
+            awaitOtherVersion(e.getMessage());
         } catch (Throwable failure) { // also an Error, because the roster must learn how each attempt has ended
             fail(CauseChain.of(failure));
         }
         return failedWith;
+    }
+
+    /** The wait ends when the worker moves to an instance that knows the fields, or when no other version is left. */
+    private void awaitOtherVersion(String reason) {
+        long nextCheck = clock.millis() + VERSION_WAIT_MILLIS;
+        end(new Ending(Outcome.POSTPONED, entry, nextCheck, CauseChain.line(reason)), null, null);
     }
 
     /**
@@ -183,7 +198,7 @@ final class RunningTurn<S> implements Turn {
             throw new IllegalStateException(
                     (isMessage() ? "receive" : "The turn") + " returned null instead of the new state");
         } else {
-            state = kind.write(after, before);
+            state = kind.write(name(), after, before);
             Deadline next = requests.delay != null
                     ? kind.timing(after).afterDelay(requests.delay, clock.instant())
                     : task.nextDeadline(after, now);
@@ -198,7 +213,7 @@ final class RunningTurn<S> implements Turn {
      */
     private byte @Nullable [] lastState(S after, Decoded<S> before) {
         try {
-            return kind.write(after, before);
+            return kind.write(name(), after, before);
         } catch (IllegalArgumentException e) {
             Message message = message();
             if (message != null && message.caller() != null) {
@@ -460,7 +475,7 @@ final class RunningTurn<S> implements Turn {
      */
     @Nullable
     String handledFailure() {
-        return failedWith == null ? task.handledFailure() : null;
+        return failedWith == null && result().outcome() != Outcome.POSTPONED ? task.handledFailure() : null;
     }
 
     boolean isMessage() {

@@ -9,6 +9,7 @@ import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.state.StateCodec.Decoded;
+import dev.dispatch.engine.state.UnplacedFieldsException;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.observation.TracePropagator;
 import dev.dispatch.grid.roster.WorkerName;
@@ -29,6 +30,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One kind of workers, as this instance knows it.
@@ -49,6 +52,8 @@ public record WorkerKind<S>(
         @Nullable Jobs jobs) {
     private static final int MAX_KEY_LENGTH = 200;
     private static final VarHandle TIMING = timingOfSchedule();
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     /** The settings of the jobs that this instance knows, by name, and the time of its start in epoch milliseconds. */
     record Jobs(Map<String, WorkerSettings> settings, long startedAt) {}
@@ -266,9 +271,28 @@ public record WorkerKind<S>(
         }
     }
 
-    /** Writes a state. Throws an {@link IllegalArgumentException} if it exceeds {@code max-state}. */
-    public byte[] write(S state, Decoded<S> before) {
-        return requireAllowedSize("state", codec.write(state, before));
+    /**
+     * Writes the next state of a worker. Throws an {@link IllegalArgumentException} if it exceeds {@code max-state}.
+     *
+     * @throws UnplacedFieldsException if the state would lose a field that another instance may know
+     */
+    public byte[] write(String workerName, S state, Decoded<S> before) {
+        try {
+            return requireAllowedSize("state", codec.write(state, before));
+        } catch (UnplacedFieldsException e) {
+            if (codec.otherVersions().arePresent()) {
+                throw e;
+            }
+            // No version knows a removed field, so a wait would never end. Each loss is logged, without a rate limit
+            byte[] json = requireAllowedSize("state", e.jsonWithoutFields());
+            log.warn(
+                    "The state of {} ({}) loses {}, which no running version knows, and which has no certain place in the new state."
+                            + " Name a removed field in @JsonIgnoreProperties",
+                    workerName,
+                    name,
+                    e.fields());
+            return json;
+        }
     }
 
     public byte[] write(S state) {

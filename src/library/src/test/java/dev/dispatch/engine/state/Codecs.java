@@ -1,9 +1,7 @@
 package dev.dispatch.engine.state;
 
 import dev.dispatch.engine.state.StateCodec.Decoded;
-import dev.dispatch.engine.state.check.TypeInspector;
 import java.nio.charset.StandardCharsets;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -35,17 +33,6 @@ final class Codecs {
     static <S> S copy(JsonMapper mapper, S state) {
         StateCodec<S> codec = codec(mapper, (Class<S>) state.getClass());
         return codec.read(codec.write(state)).state();
-    }
-
-    /** What the check at the start says about a type. */
-    static Set<String> findings(Class<?> type) {
-        return findings(JsonMapper.shared(), type);
-    }
-
-    static Set<String> findings(JsonMapper mapper, Class<?> type) {
-        TypeInspector inspector = new TypeInspector(mapper);
-        inspector.visit(mapper.constructType(type));
-        return inspector.findings();
     }
 
     /** Returns the JSON after a turn. */

@@ -1,7 +1,6 @@
 package dev.dispatch.engine.state;
 
 import static dev.dispatch.engine.state.Codecs.copy;
-import static dev.dispatch.engine.state.Codecs.findings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -60,9 +59,6 @@ final class CompiledStates {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> copy(mapper, refused))
                 .withMessageContaining(advice);
-        assertThat(findings(mapper, refused.getClass()))
-                .allSatisfy(finding -> assertThat(finding).contains(advice));
         assertThatNoException().isThrownBy(() -> copy(mapper, mended));
-        assertThat(findings(mapper, mended.getClass())).isEmpty();
     }
 }

@@ -4,6 +4,7 @@ import static dev.dispatch.engine.state.Codecs.codec;
 import static dev.dispatch.engine.state.Codecs.json;
 import static dev.dispatch.engine.state.Codecs.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -123,7 +124,7 @@ class DeclaredDefaultsTests {
             enumSet | ['PAID','GOLD','TEAM']      | ['FREE']                   | ['GOLD','TEAM']
             enumMap | {'l':1,'xl':2}              | {'s':3}                    | {'l':1,'xl':3}
             enumMap | {'l':1,'xl':2}              | {}                         | {}
-            seats   | [{'plan':'A'},{'plan':'B'}] | [{'plan':'FREE','uses':1}] | [{'plan':'A','uses':1},{'plan':'B','uses':1}]
+            seats   | [{'plan':'A'},{'plan':'B'}] | [{'plan':'FREE','uses':0}] | [{'plan':'A','uses':0},{'plan':'B','uses':0}]
             ratio   | null                        | 0.5                        | 0.5
             """)
     void storedValueStaysUntilItChanges(String field, String stored, String next, String written) {
@@ -142,6 +143,18 @@ class DeclaredDefaultsTests {
         assertThatIllegalStateException()
                 .isThrownBy(() -> MESSAGES.read("Values", json(stored)))
                 .withMessageContaining(remedy);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            seats | [{'plan':'GOLD'}] | [{'plan':'FREE','uses':1}]
+            list  | ['GOLD','FREE']   | ['FREE']
+            """)
+    void storedValueOfAnElementThatIsNotRecognizedIsUnplaced(String field, String stored, String next) {
+        Values after = STATES.read(values(field, next)).state();
+        assertThatExceptionOfType(UnplacedFieldsException.class)
+                .isThrownBy(() -> STATES.write(after, STATES.read(values(field, stored))))
+                .withMessageContaining("'GOLD'");
     }
 
     @Test

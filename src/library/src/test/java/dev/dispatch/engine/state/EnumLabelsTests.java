@@ -29,6 +29,7 @@ class EnumLabelsTests {
 
     enum Stage {
         @JsonEnumDefaultValue
+        @JsonProperty("Not paid yet")
         OPEN("Not paid yet"),
         PAID("Thank you"),
         @JsonProperty("On its way")
@@ -78,9 +79,11 @@ class EnumLabelsTests {
     }
 
     @Test
-    void nameIsReadAndTheLabelIsStillWritten() {
-        assertThat(turn(Order.class, "{'stage':'PAID','steps':{'OPEN':['SENT']}}", order -> order))
-                .isEqualTo("{'stage':'Thank you','steps':{'Not paid yet':['On its way']}}");
+    void nameIsReadLikeTheLabel() {
+        assertThat(codec(Order.class)
+                        .read(json("{'stage':'PAID','steps':{'OPEN':['SENT']}}"))
+                        .state())
+                .isEqualTo(new Order(Stage.PAID, Map.of(Stage.OPEN, List.of(Stage.SENT))));
     }
 
     @Test
@@ -89,7 +92,7 @@ class EnumLabelsTests {
         Order order = codec.read(json("{'stage':'Thank you','steps':{'Not paid yet':['PAID']}}"))
                 .state();
 
-        assertThat(text(codec.write(order))).isEqualTo("{'stage':'PAID','steps':{'OPEN':['PAID']}}");
+        assertThat(text(codec.write(order))).isEqualTo("{'stage':'PAID','steps':{'Not paid yet':['PAID']}}");
     }
 
     @Test
@@ -101,10 +104,11 @@ class EnumLabelsTests {
     @Test
     void nameIsNotTakenForAnUnknownConstant() {
         StateCodec<Order> codec = codec(LENIENT, Order.class);
-        var stored = codec.read(json("{'stage':'PAID','steps':{'OPEN':['LOST']}}"));
+        var stored = codec.read(json("{'stage':'PAID','steps':{'Not paid yet':['LOST']}}"));
 
         assertThat(stored.state()).isEqualTo(new Order(Stage.PAID, Map.of(Stage.OPEN, List.of(Stage.OPEN))));
-        assertThat(text(codec.write(stored.state(), stored))).contains("'stage':'Thank you'");
+        assertThat(text(codec.write(new Order(Stage.OPEN, stored.state().steps()), stored)))
+                .isEqualTo("{'stage':'Not paid yet','steps':{'Not paid yet':['LOST']}}");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,13 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -26,14 +26,6 @@ class GeneratedChangesTests {
     private static final int TURNS = Integer.getInteger("turns", 500);
     private static final List<String> STATUSES = List.of("NEW", "WAITING", "ACTIVE", "DONE", "FAILED");
     private static final JsonMapper MAPPER = JsonMapper.shared();
-
-    /** Each mapper gives the field {@code subject} another name, which {@code ElementSuccessors} does not list. */
-    private static final List<JsonMapper> MAPPERS = Pattern.compile("\\s")
-            .splitAsStream("""
-                    code slug isbn iban path host symbol label login handle ticker currency
-                    reference barcode plate topic tag estate statement locale fileName order_no artikel codigo""")
-            .map(GeneratedChangesTests::renamingSubjectTo)
-            .toList();
 
     enum Edit {
         /** One to three changes, additions, removals or moves. */
@@ -48,14 +40,6 @@ class GeneratedChangesTests {
 
     record WithSku(String status, int amount, String sku) {}
 
-    record WithText(String subject, String status, int amount) {}
-
-    record WithTextLast(int amount, String progress, String subject) {}
-
-    record WithJobId(String assignee, String jobId, int amount) {}
-
-    record WithTeamId(String code, int teamId, int amount) {}
-
     record Numbered(int id, String text, int amount) {}
 
     record Anonymous(String status, int amount) {}
@@ -66,10 +50,6 @@ class GeneratedChangesTests {
             return switch (key) {
                 case "id" -> new WithId(status, amount, owner);
                 case "sku" -> new WithSku(status, amount, "s" + owner);
-                case "text" -> new WithText("t" + owner, status, amount);
-                case "last" -> new WithTextLast(amount, status, "t" + owner);
-                case "job" -> new WithJobId("a" + STATUSES.indexOf(status), "j" + owner, amount);
-                case "team" -> new WithTeamId("t" + owner, STATUSES.indexOf(status), amount);
                 case "zero" -> new Numbered(owner, "a" + STATUSES.indexOf(status), amount);
                 case "late" -> new Numbered(awaitsId() ? 0 : owner + 1, "t" + owner, amount);
                 default -> new Anonymous(status, amount);
@@ -83,51 +63,23 @@ class GeneratedChangesTests {
     }
 
     private final Random random = new Random(SEED);
-    private final Random names = new Random(SEED);
     private int serial;
 
-    /** The limits are percentages of the stored values. A value has moved if another element has it, even a new one. */
+    static Stream<Arguments> cases() {
+        return Stream.of("id", "sku", "zero", "late", "none")
+                .flatMap(key -> Stream.<Class<?>>of(List.class, Set.class)
+                        .flatMap(collection -> Stream.of(Edit.values()).map(edit -> arguments(key, collection, edit))));
+    }
+
+    /** A value has moved if another element has it, even a new one. */
     @ParameterizedTest
-    @CsvSource(textBlock = """
-            id,   java.util.List, FEW, 0, 0
-            id,   java.util.Set,  FEW, 0, 0
-            sku,  java.util.List, FEW, 2, 0
-            sku,  java.util.Set,  FEW, 3, 0
-            text, java.util.List, FEW, 2, 1
-            text, java.util.Set,  FEW, 3, 1
-            none, java.util.List, FEW, 2, 9
-            none, java.util.Set,  FEW, 3, 10
-            last, java.util.List, FEW, 2, 1
-            text, java.util.List, ALL, 0, 0
-            last, java.util.List, ALL, 0, 0
-            job,  java.util.List, QUEUE, 0, 0
-            zero, java.util.List, QUEUE, 0, 0
-            job,  java.util.List, FEW, 2, 0
-            job,  java.util.Set,  FEW, 3, 0
-            zero, java.util.List, FEW, 1, 0
-            zero, java.util.Set,  FEW, 1, 0
-            team, java.util.List, FEW, 2, 1
-            team, java.util.Set,  FEW, 3, 1
-            team, java.util.List, ALL, 0, 0
-            late, java.util.List, FEW, 2, 1
-            late, java.util.Set,  FEW, 2, 1
-            late, java.util.List, ALL, 0, 4
-            late, java.util.Set,  ALL, 0, 0
-            """)
-    void valuesFollowTheirElements(String key, Class<?> collection, Edit edit, double maxMoved, double maxLost) {
+    @MethodSource("cases")
+    void valueNeverMovesAndIsNeverLostSilently(String key, Class<?> collection, Edit edit) {
         JavaType type = MAPPER.getTypeFactory()
                 .constructParametricType(collection, newElement().as(key).getClass());
-        Map<JsonMapper, StateCodec<Object>> codecs = new HashMap<>();
-        int values = 0;
-        int moved = 0;
-        int lost = 0;
+        StateCodec<Object> older = new StateCodec<>(MAPPER, type);
         for (int turn = 0; turn < TURNS; turn++) {
-            JsonMapper mapper =
-                    key.equals("text") || key.equals("last") ? MAPPERS.get(names.nextInt(MAPPERS.size())) : MAPPER;
-            StateCodec<Object> older = codecs.computeIfAbsent(mapper, any -> new StateCodec<>(mapper, type));
-            if (key.equals("zero")) {
-                serial = 0;
-            }
+            serial = key.equals("zero") ? 0 : serial + 1;
             List<Element> before = Stream.generate(this::newElement)
                     .limit(1 + random.nextInt(6))
                     .toList();
@@ -137,39 +89,32 @@ class GeneratedChangesTests {
                 case QUEUE -> advance(before);
             };
             List<Object> next = after.stream().map(element -> element.as(key)).toList();
-            byte[] written = older.write(
-                    collection == Set.class ? new HashSet<>(next) : next, older.read(store(mapper, before, key)));
-            Map<Integer, Integer> holders = holdersByOwner(written, after);
-            for (Element element : before) {
-                Integer holder = holders.get(element.owner());
-                values++;
-                moved += holder != null && holder != element.owner() ? 1 : 0;
-                lost += holder == null && after.stream().anyMatch(each -> each.owner() == element.owner()) ? 1 : 0;
+            byte[] written;
+            boolean isReported = false;
+            try {
+                written = older.write(
+                        collection == Set.class ? new HashSet<>(next) : next, older.read(store(before, key)));
+            } catch (UnplacedFieldsException e) {
+                written = e.jsonWithoutFields();
+                isReported = true;
             }
+            Map<Integer, Integer> holders = holdersByOwner(written, after);
+            String change = "%s to %s with seed %d".formatted(before, after, SEED);
+            holders.forEach((owner, holder) -> assertThat(holder).as(change).isEqualTo(owner));
+            boolean isLost = before.stream()
+                    .map(Element::owner)
+                    .anyMatch(owner ->
+                            !holders.containsKey(owner) && after.stream().anyMatch(each -> each.owner() == owner));
+            assertThat(isLost && !isReported).as("a silent loss in " + change).isFalse();
+            assertThat(key.equals("id") && isReported)
+                    .as("a needless wait in " + change)
+                    .isFalse();
         }
-        System.out.printf(
-                "%s, key %s, edit %s: %.2f %% of %d values moved, %.2f %% lost%n",
-                collection.getSimpleName(), key, edit, 100.0 * moved / values, values, 100.0 * lost / values);
-        assertThat(100.0 * moved / values).as("moved with seed %d", SEED).isLessThanOrEqualTo(maxMoved);
-        assertThat(100.0 * lost / values).as("lost with seed %d", SEED).isLessThanOrEqualTo(maxLost);
     }
 
-    private static JsonMapper renamingSubjectTo(String key) {
-        return JsonMapper.builder()
-                .propertyNamingStrategy(new PropertyNamingStrategies.NamingBase() {
-                    private static final long serialVersionUID = 1;
-
-                    @Override
-                    public String translate(String name) {
-                        return name.equals("subject") ? key : name;
-                    }
-                })
-                .build();
-    }
-
-    private static byte[] store(JsonMapper mapper, List<Element> elements, String key) {
+    private static byte[] store(List<Element> elements, String key) {
         return MAPPER.writeValueAsBytes(elements.stream()
-                .map(element -> mapper.<ObjectNode>valueToTree(element.as(key)).put("owner", element.owner()))
+                .map(element -> MAPPER.<ObjectNode>valueToTree(element.as(key)).put("owner", element.owner()))
                 .toList());
     }
 

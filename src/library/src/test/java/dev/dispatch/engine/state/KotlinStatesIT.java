@@ -135,7 +135,6 @@ class KotlinStatesIT {
         for (Object state : List.of(state("defaults"), state("changed"), state("counted"))) {
             assertThat(copy(withModule, state)).isEqualTo(state);
             assertThat(copy(sparse, state)).isEqualTo(state);
-            assertThat(Codecs.findings(withModule, state.getClass())).isEmpty();
         }
     }
 
@@ -185,11 +184,10 @@ class KotlinStatesIT {
     }
 
     @Test
-    void durationOfKotlinIsRefusedWithItsOwnRemedy() {
+    void durationOfKotlinIsRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> copy(withModule, state("poll")))
-                .withMessageContainingAll("pause: ", "Use java.time.Duration", "UseJavaDurationConversion")
-                .withMessageNotContaining("primary constructor");
+                .withMessageContainingAll("pause: ", "Use a type of Java instead");
     }
 
     @Test

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.state;
 
-import static dev.dispatch.engine.state.Codecs.findings;
 import static dev.dispatch.engine.state.Codecs.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.dispatch.testing.Nightly;
 import java.io.File;
@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,13 +69,13 @@ class LombokStatesIT {
             import tools.jackson.databind.util.StdConverter;
 
             public class States {
-                @Value public static class Flag { String id; boolean paid; }
-                @Value public static class OnlyFlag { boolean paid; }
-                @Getter public static class NoSetter { private boolean paid; NoSetter pay() { paid = true; return this; } }
-                @Getter @RequiredArgsConstructor public static class Required { private final String id; private final int count; private boolean paid; Required pay() { paid = true; return this; } }
+                public record Flag(String id, boolean isPaid) {}
+                public record OnlyFlag(boolean isPaid) {}
+                @Getter public static class NoSetter { @JsonProperty private boolean isPaid; NoSetter pay() { isPaid = true; return this; } }
+                @Getter @RequiredArgsConstructor public static class Required { private final String id; private final int count; @JsonProperty private boolean isPaid; Required pay() { isPaid = true; return this; } }
                 @Data public static class Items { @JsonProperty final List<String> items = new ArrayList<>(); Items add() { items.add("a"); return this; } }
-                @Value @Builder @Jacksonized public static class Built { String id; int count; }
-                @Value @Builder @Jacksonized public static class Annotated { String id; int count; }
+                @Builder public record Built(String id, int count) {}
+                @Builder public record Annotated(String id, int count) {}
                 public record Factory(String id, int count) { static Factory of(String id, int count) { return new Factory(id, count); } }
                 @Value @Accessors(fluent = true) public static class Fluent { @JsonProperty String id; @JsonProperty int count; }
                 @Value public static class Generated { String id; @JsonProperty UUID token = UUID.randomUUID(); }
@@ -117,7 +116,6 @@ class LombokStatesIT {
         assertThat(JARS).as("what ./mvnw dependency:copy@lombok makes").isDirectory();
         Path before = write(directory, "before", BEFORE);
         Path after = write(directory, "after", AFTER);
-        Files.writeString(after.resolveSibling("lombok.config"), "lombok.jacksonized.jacksonVersion += 3");
         List<Path> jars = Stream.of("jackson-core.jar", "jackson-databind.jar")
                 .map(JARS::resolve)
                 .toList();
@@ -155,13 +153,13 @@ class LombokStatesIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            Flag        | Rename the field isPaid to paid
-            OnlyFlag    | Rename the field isPaid to paid
-            NoSetter    | Rename the field isPaid to paid
-            Required    | Rename the field isPaid to paid
+            Flag        | Make Flag a record
+            OnlyFlag    | Use a record
+            NoSetter    | Annotate the field with @JsonProperty
+            Required    | Annotate the field with @JsonProperty
             Items       | Annotate the field with @JsonProperty
-            Built       | @Jacksonized and add lombok.jacksonized.jacksonVersion += 3
-            Annotated   | With @Jacksonized, add lombok.jacksonized.jacksonVersion += 3
+            Built       | Make Built a record
+            Annotated   | Make Annotated a record
             Factory     | Make Factory a record
             Fluent      | Annotate the field with @JsonProperty
             Generated   | Annotate the field with @JsonProperty
@@ -175,44 +173,13 @@ class LombokStatesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "Flag",
-                "OnlyFlag",
-                "NoSetter",
-                "Required",
-                "Items",
-                "Fluent",
-                "Built",
-                "Annotated",
-                "Factory",
-                "Tree",
-                "ObjectTree"
-            })
-    void faultIsFoundAtTheStart(String type) throws ReflectiveOperationException {
-        assertThat(findings(state("before", type).getClass())).isNotEmpty();
-    }
-
-    @Test
-    void renamedFlagKeepsItsJson() throws ReflectiveOperationException {
-        JsonMapper mapper = JsonMapper.shared();
-        assertThat(mapper.writeValueAsString(state("after", "Flag")))
-                .isEqualTo(mapper.writeValueAsString(state("before", "Flag")));
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = {"Secret", "Bundled"})
-    void ignoredConverterIsFoundAtTheStart(String type) throws ReflectiveOperationException {
-        assertThat(stored(state("before", type))).isEqualTo("{'pin':'123'}");
-        assertThat(findings(state("before", type).getClass()))
-                .hasSize(2)
-                .anySatisfy(finding -> assertThat(finding)
-                        .contains(
-                                "ignores Jackson 2's @JsonSerialize on before.States$" + type + ".pin",
-                                "Add tools.jackson.databind.annotation.JsonSerialize"));
+    void ignoredConverterIsRefused(String type) throws ReflectiveOperationException {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> stored(state("before", type)))
+                .withMessageContainingAll("Jackson 2's @Json", " on pin", "Add tools.jackson.databind.annotation.Json");
 
         assertThat(stored(state("after", type))).isEqualTo("{'pin':'321'}");
-        assertThat(findings(state("after", type).getClass())).isEmpty();
     }
 
     private static String stored(Object state) {

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -100,8 +101,8 @@ class StateCodecTests {
                 .collect(Collectors.joining(" "));
 
         assertThat(written.apply("B A")).isEqualTo("B2 A1");
-        assertThat(written.apply("A X")).isEqualTo("A1 X2");
-        assertThat(written.apply("B X")).isEqualTo("B2 X");
+        assertThat(written.apply("B")).isEqualTo("B2");
+        assertThatExceptionOfType(UnplacedFieldsException.class).isThrownBy(() -> written.apply("A X"));
         assertThat(written.apply("X A B")).isEqualTo("X A1 B2");
     }
 

@@ -5,45 +5,41 @@ import static dev.dispatch.engine.state.Codecs.json;
 import static dev.dispatch.engine.state.Codecs.text;
 import static dev.dispatch.engine.state.Codecs.turn;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.dispatch.engine.state.StateCodec.Decoded;
-import dev.dispatch.testing.LoggedWarnings;
-import dev.dispatch.worker.Workers;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonPOJOBuilder;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Which stored fields a turn carries over. */
 class UnknownFieldsTests {
-    @RegisterExtension
-    static final LoggedWarnings WARNINGS = new LoggedWarnings(Workers.class);
-
     record Site(@JsonAlias("polls") int checks) {}
 
     record Item(int id) {}
+
+    record Sum(int amount) {}
 
     record Wallet(BigDecimal balance) {
         public boolean isEmpty() {
@@ -91,9 +87,9 @@ class UnknownFieldsTests {
 
     @Test
     void renamedFieldKeepsWhatIsUnknownInsideIt() {
-        record Box(@JsonAlias("old") Item item) {}
-        assertThat(turn(Box.class, "{'old':{'id':1,'x':2}}", box -> new Box(new Item(5))))
-                .isEqualTo("{'item':{'id':5,'x':2},'old':{'id':5,'x':2}}");
+        record Box(@JsonAlias("old") Sum item) {}
+        assertThat(turn(Box.class, "{'old':{'amount':1,'x':2}}", box -> new Box(new Sum(5))))
+                .isEqualTo("{'item':{'amount':5,'x':2},'old':{'amount':5,'x':2}}");
     }
 
     @Test
@@ -111,9 +107,9 @@ class UnknownFieldsTests {
     void ignoreUnknownLosesNothing() {
         @JsonIgnoreProperties(ignoreUnknown = true)
         record Lenient(
-                @JsonIgnoreProperties(ignoreUnknown = true) Item item) {}
-        assertThat(turn(Lenient.class, "{'item':{'id':1,'x':2},'y':3}", any -> new Lenient(new Item(5))))
-                .isEqualTo("{'item':{'id':5,'x':2},'y':3}");
+                @JsonIgnoreProperties(ignoreUnknown = true) Sum item) {}
+        assertThat(turn(Lenient.class, "{'item':{'amount':1,'x':2},'y':3}", any -> new Lenient(new Sum(5))))
+                .isEqualTo("{'item':{'amount':5,'x':2},'y':3}");
 
         JsonMapper mapper = JsonMapper.builder()
                 .withConfigOverride(
@@ -213,288 +209,121 @@ class UnknownFieldsTests {
     }
 
     @Test
-    void elementWithoutAnIdIsKnownByItsSkuAndNeverByACount() {
-        record Line(int count, String unit, String sku) {}
-        record Cart(List<Line> all) {}
-        assertThat(turn(
-                        Cart.class,
-                        "{'all':[{'count':1,'unit':'kg','sku':'a','x':1},{'count':2,'unit':'kg','sku':'b','x':2}]}",
-                        any -> new Cart(List.of(new Line(2, "g", "a"), new Line(3, "l", "b"), new Line(1, "kg", "c")))))
-                .contains("'sku':'a','x':1}", "'sku':'b','x':2}", "'sku':'c'}");
-    }
-
-    @Test
-    void numberIsAKeyIfItsNameEndsWithId() {
-        record Refund(long cents, long orderId) {}
-        record Refunds(List<Refund> all) {}
-        assertThat(turn(
-                        Refunds.class,
-                        "{'all':[{'cents':5,'orderId':1,'x':1}]}",
-                        any -> new Refunds(List.of(new Refund(5, 2), new Refund(6, 1)))))
-                .isEqualTo("{'all':[{'cents':5,'orderId':2},{'cents':6,'orderId':1,'x':1}]}");
-    }
-
-    @Test
-    void textThatPassesToAnotherElementDoesNotTakeTheFieldsAlong() {
-        record Shift(String day, int number) {}
-        record Plan(List<Shift> all) {}
-        assertThat(turn(
-                        Plan.class,
-                        "{'all':[{'day':'Mon','number':1,'x':1},{'day':'Tue','number':2,'x':2}]}",
-                        any -> new Plan(List.of(new Shift("Tue", 1), new Shift("Wed", 2)))))
-                .isEqualTo("{'all':[{'day':'Tue','number':1,'x':1},{'day':'Wed','number':2,'x':2}]}");
-    }
-
-    record Step(String status, int reminders) {}
-
-    record Steps(List<Step> all) {}
-
-    private static final String STEPS =
-            "{'all':[{'status':'ACTIVE','reminders':2,'approver':'ada'},{'status':'WAITING','reminders':0,'approver':'bob'}]}";
-
-    @Test
-    void stepsKeepTheirApproversWhenTheStatusPassesOn() {
-        assertThat(turn(Steps.class, STEPS, any -> new Steps(List.of(new Step("DONE", 0), new Step("ACTIVE", 0)))))
-                .contains("'DONE','reminders':0,'approver':'ada'", "'ACTIVE','reminders':0,'approver':'bob'");
-    }
-
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void doubtfulElementLosesItsFieldsWithOneWarning(CapturedOutput output) {
-        StateCodec<Steps> codec = codec(Steps.class);
-        Decoded<Steps> before = codec.read(json(STEPS));
-        assertThat(text(codec.write(new Steps(List.of(new Step("WAITING", 0))), before)))
-                .contains("bob");
-        assertThat(output).as("after a plain removal").doesNotContain("an element in Steps");
-        for (int turn = 0; turn < 2; turn++) {
-            assertThat(text(codec.write(new Steps(List.of(new Step("DONE", 0))), before)))
-                    .doesNotContain("approver");
-        }
-        assertThat(output).containsOnlyOnce("loses 'approver'").contains("a unique field 'id'");
-    }
-
-    @Test
     void elementWithAnotherIdInheritsNothing() {
         assertThat(turn(Tasks.class, TASKS, any -> new Tasks(new Task(1, 0), new Task(4, 1), new Task(3, 2))))
                 .contains("{'id':4,'tries':1}");
+    }
 
-        @JsonTypeName("Line")
+    @Test
+    void idIsFoundInsideTheWrapperOfASubtype() {
+        @JsonTypeName("Job")
         @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
-        record Line(@Nullable Integer id) {}
-        assertThat(turn(Line[].class, "[{'Line':{'id':2,'x':1}},{'Line':{'id':null,'x':2}}]", any ->
-                        new Line[] {new Line(3), new Line(4)}))
-                .as("but an element may get its id late")
-                .isEqualTo("[{'Line':{'id':3}},{'Line':{'id':4,'x':2}}]");
-    }
-
-    @Test
-    void changedElementsThatSwapPlacesAreKnownByTheirNames() {
-        record Player(String name, int score) {}
-        assertThat(turn(Player[].class, "[{'name':'Ada','score':2,'x':1},{'name':'Bob','score':1,'x':2}]", any ->
-                        new Player[] {new Player("Bob", 4), new Player("Ada", 3)}))
-                .containsSubsequence("Bob", "'x':2", "Ada", "'x':1");
-    }
-
-    @Test
-    void elementsThatSwapAReferenceKeepTheirFields() {
-        record Shift(String day, int nurseId) {}
-        assertThat(turn(Shift[].class, "[{'day':'Mon','nurseId':7,'x':1},{'day':'Tue','nurseId':8,'x':2}]", any ->
-                        new Shift[] {new Shift("Mon", 8), new Shift("Tue", 7)}))
-                .containsSubsequence("Mon", "'x':1", "Tue", "'x':2");
-    }
-
-    @Test
-    void changedElementThatMovesToTheEndIsKnownByItsText() {
-        record Page(String path, int tries) {}
-        assertThat(turn(Page[].class, "[{'path':'a','tries':0,'x':1},{'path':'b','tries':0,'x':2}]", any ->
-                        new Page[] {new Page("b", 0), new Page("a", 1)}))
-                .containsSubsequence("'b'", "'x':2", "'a'", "'x':1");
-    }
-
-    @Test
-    void numberedElementsThatSwapAReferenceKeepTheirFields() {
-        record Seat(int number, int guestId) {}
-        assertThat(turn(Seat[].class, "[{'number':1,'guestId':7,'x':1},{'number':2,'guestId':8,'x':2}]", any ->
-                        new Seat[] {new Seat(1, 8), new Seat(2, 7)}))
-                .contains("'guestId':8,'x':1", "'guestId':7,'x':2");
-    }
-
-    @Test
-    void renumberedElementsAreKnownByTheirKey() {
-        record Track(int songId, int position) {}
-        assertThat(turn(Track[].class, "[{'songId':7,'position':1,'x':1},{'songId':8,'position':2,'x':2}]", any ->
-                        new Track[] {new Track(8, 1), new Track(7, 2)}))
-                .contains("'position':1,'x':2", "'position':2,'x':1");
-    }
-
-    @Test
-    void newFirstElementInheritsNothingByItsStatus() {
-        record Purchase(int orderId, String status) {}
-        assertThat(turn(Purchase[].class, "[{'orderId':1,'status':'NEW','x':1}]", any ->
-                        new Purchase[] {new Purchase(2, "NEW"), new Purchase(1, "PAID")}))
-                .contains("'NEW'}", "'PAID','x':1}");
-    }
-
-    @Test
-    void titleOrEmailIsAKey() {
-        record Chore(String title, String status) {}
-        assertThat(turn(
-                        Chore[].class,
-                        "[{'title':'a','status':'ACTIVE','x':1},{'title':'b','status':'WAITING','x':2}]",
-                        any -> new Chore[] {new Chore("b", "ACTIVE")}))
-                .contains("'x':2");
-
-        record Player(String email, int score) {}
-        assertThat(turn(Player[].class, "[{'email':'a','score':2,'x':1},{'email':'b','score':1,'x':2}]", any ->
-                        new Player[] {new Player("b", 4), new Player("a", 3)}))
-                .containsSubsequence("'b'", "'x':2", "'a'", "'x':1");
+        record Job(int id, int tries) {}
+        assertThat(turn(Job[].class, "[{'Job':{'id':2,'tries':0,'x':1}}]", any -> new Job[] {new Job(2, 1)}))
+                .isEqualTo("[{'Job':{'id':2,'tries':1,'x':1}}]");
     }
 
     @Test
     void unknownIdIsNotMistakenForANestedOne() {
-        record Line(Item item) {}
+        record Holder(Item item) {}
         String stored = "[{'item':{'id':2},'id':1},{'item':{'id':1},'id':2}]";
-        assertThat(turn(Line[].class, stored, lines -> lines)).isEqualTo(stored);
+        assertThat(turn(Holder[].class, stored, lines -> lines)).isEqualTo(stored);
+    }
+
+    record Line(String product) {}
+
+    private static final String LINES = "[{'product':'cheese','discount':50},{'product':'bread','discount':5}]";
+
+    private static Line[] lines(String... products) {
+        return Stream.of(products).map(Line::new).toArray(Line[]::new);
+    }
+
+    /** Returns the JSON that is stored if the field is dropped. */
+    private static <S> String unplaced(String field, Class<S> type, String stored, S next) {
+        UnplacedFieldsException failure =
+                catchThrowableOfType(UnplacedFieldsException.class, () -> turn(type, stored, any -> next));
+        assertThat(failure).isNotNull().returns("'" + field + "'", UnplacedFieldsException::fields);
+        return text(failure.jsonWithoutFields());
     }
 
     @Test
-    void stepsWithNothingButAStatusKeepTheirApprovers() {
-        record Bare(String status) {}
-        assertThat(turn(
-                        Bare[].class,
-                        "[{'status':'ACTIVE','approver':'ada'},{'status':'WAITING','approver':'bob'}]",
-                        any -> new Bare[] {new Bare("DONE"), new Bare("ACTIVE")}))
-                .isEqualTo("[{'status':'DONE','approver':'ada'},{'status':'ACTIVE','approver':'bob'}]");
+    void televisionNeverGetsTheDiscountOfTheCheese() {
+        assertThat(unplaced("discount", Line[].class, LINES, lines("television", "bread")))
+                .isEqualTo("[{'product':'television'},{'product':'bread','discount':5}]");
     }
 
     @Test
-    void firstOfTwoTextsThatDisagreeIsTheKey() {
-        record Duty(String day, String place) {}
-        assertThat(turn(Duty[].class, "[{'day':'Mon','place':'a','x':1},{'day':'Tue','place':'b','x':2}]", any ->
-                        new Duty[] {new Duty("Mon", "b")}))
-                .contains("'x':1");
+    void elementsWithoutAnIdCanBeAddedOrRemovedOrReordered() {
+        assertThat(turn(Line[].class, LINES, any -> lines("bread", "milk", "cheese")))
+                .isEqualTo("[{'product':'bread','discount':5},{'product':'milk'},{'product':'cheese','discount':50}]");
+        assertThat(turn(Line[].class, LINES, any -> lines("bread"))).isEqualTo("[{'product':'bread','discount':5}]");
     }
 
     @Test
-    void statusesThatDisagreeRecognizeNothing() {
-        record Parcel(String status, String paymentStatus) {}
-        assertThat(turn(
-                        Parcel[].class,
-                        "[{'status':'a','paymentStatus':'c','x':1},{'status':'b','paymentStatus':'d','x':2}]",
-                        any -> new Parcel[] {new Parcel("a", "d")}))
-                .doesNotContain("'x'");
-    }
-
-    record Score(String code, int score) {}
-
-    @Test
-    void textWithAnyNameIsAKey() {
-        assertThat(turn(Score[].class, "[{'code':'a','score':10,'x':1},{'code':'b','score':9,'x':2}]", any ->
-                        new Score[] {new Score("b", 12), new Score("a", 11)}))
-                .contains("12,'x':2", "11,'x':1");
+    void elementWithoutUnknownFieldsCanChange() {
+        assertThat(turn(Line[].class, "[{'product':'a'},{'product':'b','x':1}]", any -> lines("c", "b")))
+                .isEqualTo("[{'product':'c'},{'product':'b','x':1}]");
     }
 
     @Test
-    void textIsNoKeyIfTheOtherValuesStayBehind() {
-        assertThat(turn(Score[].class, "[{'code':'a','score':2,'x':1},{'code':'b','score':0,'x':2}]", any ->
-                        new Score[] {new Score("c", 0), new Score("a", 0)}))
-                .containsSubsequence("'c'", "'x':1", "'a'", "'x':2");
-    }
-
-    @Test
-    void statusIsKnownByItsValuesOrByItsName() {
-        assertThat(turn(Score[].class, "[{'code':'ACTIVE','score':1,'x':1},{'code':'WAITING','score':2,'x':2}]", any ->
-                        new Score[] {new Score("DONE", 3), new Score("ACTIVE", 4)}))
-                .contains("3,'x':1", "4,'x':2");
-        assertThat(turn(Step[].class, "[{'status':'b','reminders':1,'x':1},{'status':'a','reminders':2,'x':2}]", any ->
-                        new Step[] {new Step("c", 3), new Step("b", 4)}))
-                .contains("3,'x':1", "4,'x':2");
-    }
-
-    @Test
-    void textThatKeepsTheMostValuesIsTheKey() {
-        record Ticket(String assignee, String code, int hours, int teamId) {}
-        assertThat(turn(
-                        Ticket[].class,
-                        "[{'assignee':'ada','code':'a','hours':1,'teamId':7,'x':1},{'assignee':'bob','code':'b','hours':2,'teamId':8,'x':2}]",
-                        any -> new Ticket[] {new Ticket("ada", "b", 2, 9)}))
-                .contains("'x':2");
-        assertThat(turn(
-                        Ticket[].class,
-                        "[{'code':'a','hours':1,'teamId':7,'x':1},{'code':'b','hours':2,'teamId':8,'x':2}]",
-                        any -> new Ticket[] {new Ticket("ada", "b", 2, 7)}))
-                .contains("'x':2");
-    }
-
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void newJobInheritsNothingByItsOwner(CapturedOutput output) {
-        record Job(String owner, String jobId) {}
-        String stored = "[{'owner':'Ada','jobId':'j1','approval':1},{'owner':'Bob','jobId':'j2','approval':2}]";
-        assertThat(turn(Job[].class, stored, any -> new Job[] {new Job("Bob", "j2"), new Job("Ada", "j3")}))
-                .isEqualTo("[{'owner':'Bob','jobId':'j2','approval':2},{'owner':'Ada','jobId':'j3'}]");
-        assertThat(output).as("the owner could be the key too").containsOnlyOnce("loses 'approval'");
-        assertThat(turn(Job[].class, stored, any -> new Job[] {new Job("Bob", "j1"), new Job("Ada", "j3")}))
-                .as("if the owner and the key disagree on each element")
-                .doesNotContain("approval");
-    }
-
-    @Test
-    void onlyChangeOfASetKeepsItsFieldsWhenAReferenceChanges() {
-        record Ticket(String code, int teamId) {}
-        record Board(LinkedHashSet<Ticket> all) {}
-        assertThat(turn(
-                        Board.class,
-                        "{'all':[{'code':'a','teamId':7,'x':1},{'code':'b','teamId':8,'x':2}]}",
-                        any -> new Board(new LinkedHashSet<>(List.of(new Ticket("b", 8), new Ticket("a", 9))))))
-                .contains("8,'x':2", "9,'x':1");
+    void removalOfOneOfTwoEqualElementsIsCertainOnlyIfTheirFieldsAreEqualToo() {
+        assertThat(unplaced("x", Line[].class, "[{'product':'a','x':1},{'product':'a','x':2}]", lines("a")))
+                .isEqualTo("[{'product':'a'}]");
+        assertThat(turn(Line[].class, "[{'product':'a','x':1},{'product':'a','x':1}]", any -> lines("a")))
+                .isEqualTo("[{'product':'a','x':1}]");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"null", "0", "-1", "''", "'00000000-0000-0000-0000-000000000000'"})
-    void elementKeepsItsFieldsWhenItGetsItsIdLate(String placeholder) {
-        record Charge(Object id, String status, int cents) {}
-        assertThat(turn(Charge[].class, "[{'id':%s,'status':'NEW','cents':5,'x':1}]".formatted(placeholder), any ->
-                        new Charge[] {new Charge(7, "SENT", 5)}))
-                .contains("'x':1");
-
-        record Line(Object id, String code, int count) {}
-        assertThat(turn(
-                        Line[].class,
-                        "[{'id':%1$s,'code':'a','count':1,'x':1},{'id':%1$s,'code':'b','count':2,'x':2}]"
-                                .formatted(placeholder),
-                        any -> new Line[] {new Line(7, "b", 3), new Line(8, "a", 4)}))
-                .contains("3,'x':2", "4,'x':1");
-    }
-
-    @Test
-    void zeroCanBeARealId() {
-        String stored = "[{'id':0,'tries':0,'x':1}]";
-        assertThat(turn(Task[].class, stored, any -> new Task[] {new Task(1, 0), new Task(0, 1)}))
-                .isEqualTo("[{'id':1,'tries':0},{'id':0,'tries':1,'x':1}]");
-        assertThat(turn(Task[].class, stored, any -> new Task[] {new Task(1, 5)}))
+    void placeholderIsNoId(String placeholder) {
+        record Charge(Object id, int cents) {}
+        String stored = "[{'id':%s,'cents':5,'x':1}]".formatted(placeholder);
+        Object id = codec(Charge[].class).read(json(stored)).state()[0].id();
+        assertThat(unplaced("x", Charge[].class, stored, new Charge[] {new Charge(7, 5), new Charge(id, 6)}))
                 .doesNotContain("'x'");
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void newElementInAnotherPlaceInheritsNothingFromIdZero(CapturedOutput output) {
-        record Job(int id, String owner) {}
-        String stored = "[{'id':0,'owner':'Ada','approval':1},{'id':1,'owner':'Bob','approval':2}]";
-        assertThat(turn(Job[].class, stored, any -> new Job[] {new Job(1, "Bob"), new Job(2, "Ada")}))
-                .isEqualTo("[{'id':1,'owner':'Bob','approval':2},{'id':2,'owner':'Ada'}]");
-        assertThat(output).as("the id could be late too").containsOnlyOnce("loses 'approval'");
+    void fieldBelowAKeyThatIsSpelledDifferentlyIsNotDroppedSilently() {
+        record Shelves(Map<Integer, Line> byNumber) {}
+        unplaced(
+                "x", Shelves.class, "{'byNumber':{'07':{'product':'a','x':1}}}", new Shelves(Map.of(7, new Line("a"))));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"null", "-1", "''", "'00000000-0000-0000-0000-000000000000'"})
-    void elementCanMoveWhileItGetsItsIdIfThePlaceholderIsNotZero(String placeholder) {
-        record Line(Object id, String code) {}
-        assertThat(turn(
-                        Line[].class,
-                        "[{'id':%s,'code':'a','x':1},{'id':1,'code':'b','x':2}]".formatted(placeholder),
-                        any -> new Line[] {new Line(1, "b"), new Line(2, "a")}))
-                .contains("'b','x':2", "'a','x':1");
+    @Test
+    void idThatTwoElementsHaveIsNoId() {
+        unplaced("x", Tasks.class, TASKS, new Tasks(new Task(1, 5), new Task(1, 6)));
+    }
+
+    @Test
+    void elementThatMovesToAnotherCollectionIsNotTakenForRemoved() {
+        record Board(List<Item> open, List<Item> done) {}
+        unplaced("x", Board.class, "{'open':[{'id':1,'x':1}],'done':[]}", new Board(List.of(), List.of(new Item(1))));
+    }
+
+    @Test
+    void valueThatMovesToAnotherKeyIsNotTakenForRemoved() {
+        record Shelf(Map<String, Line> lines) {}
+        unplaced("x", Shelf.class, "{'lines':{'a':{'product':'a','x':1}}}", new Shelf(Map.of("b", new Line("a"))));
+    }
+
+    @Test
+    void objectThatMovesToAnotherFieldLeavesNoFieldsToItsSuccessor() {
+        record History(@Nullable Line current, @Nullable Line previous) {}
+        History next = new History(null, new Line("a"));
+        unplaced("x", History.class, "{'current':{'product':'a','x':1},'previous':null}", next);
+        assertThat(unplaced(
+                        "x", History.class, "{'current':{'product':'a','x':1},'previous':{'product':'b','x':2}}", next))
+                .doesNotContain("'x'");
+        assertThat(turn(History.class, "{'current':{'product':'a','x':1}}", any -> new History(null, null)))
+                .isEqualTo("{'current':null,'previous':null}");
+    }
+
+    @Test
+    void objectWithAnotherIdInTheSameFieldInheritsNothing() {
+        record Box(Item item) {}
+        assertThat(unplaced("x", Box.class, "{'item':{'id':1,'x':2}}", new Box(new Item(5))))
+                .isEqualTo("{'item':{'id':5}}");
     }
 
     record Route(List<Integer> stops, double length, boolean isNew) {}
@@ -540,7 +369,7 @@ class UnknownFieldsTests {
         String stored = "{'payment':{'x':2.50,'@type':'Card','amount':1}}";
         assertThat(turn(Order.class, stored, any -> new Order(new Card(5))))
                 .isEqualTo("{'payment':{'@type':'Card','amount':5,'sum':5,'x':2.50}}");
-        assertThat(turn(Order.class, stored, any -> new Order(new Cash(5))))
+        assertThat(unplaced("x", Order.class, stored, new Order(new Cash(5))))
                 .isEqualTo("{'payment':{'@type':'Cash','amount':5}}");
     }
 
@@ -576,6 +405,21 @@ class UnknownFieldsTests {
                         "{'name':'a','id':1,'x':2}",
                         flat -> new Flat("b", new Item(flat.item().id() + 1))))
                 .isEqualTo("{'name':'b','id':2,'x':2}");
+    }
+
+    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+    record Point(int x) {}
+
+    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+    static class MutablePoint {
+        public int x;
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Point.class, MutablePoint.class})
+    void objectInTheShapeOfAnArrayIsUnreadableWithASurplusValue(Class<?> type) {
+        assertThat(codec(type).read(json("[1]")).state()).isNotNull();
+        assertThatIllegalStateException().isThrownBy(() -> codec(type).read(json("[1,2]")));
     }
 
     @Test

@@ -67,27 +67,47 @@ public final class RoundTripCheck {
 
     private final ComparedFields fields;
     private final ObjectMapper mapper;
+    private final TypeFaults faults;
 
     public RoundTripCheck(ComparedFields fields, ObjectMapper mapper) {
         this.fields = fields;
         this.mapper = mapper;
+        this.faults = new TypeFaults(mapper.serializationConfig());
     }
 
-    /** Returns the first difference that is not {@linkplain #isTolerated tolerated}, or null. */
-    public @Nullable RoundTripDifference between(@Nullable Object state, @Nullable Object copy) {
-        return new Walk().compare(state, copy, Set.of());
+    /**
+     * Returns the first difference that is not {@linkplain #isTolerated tolerated}, or null.
+     *
+     * @param json the JSON of the state, if {@link TypeFaults} count as differences
+     */
+    public @Nullable RoundTripDifference between(
+            @Nullable Object state, @Nullable Object copy, byte @Nullable [] json) {
+        return new Walk(json).compare(state, copy, Set.of());
     }
 
     private final class Walk {
+        private final byte @Nullable [] json;
+
         /**
          * The objects that were or are being compared, with their copies. This ends the cycles that
          * {@code @JsonIdentityInfo} allows.
          */
         private @Nullable IdentityHashMap<Object, Object> visited;
 
+        Walk(byte @Nullable [] json) {
+            this.json = json;
+        }
+
         @Nullable
         RoundTripDifference compare(@Nullable Object value, @Nullable Object copy, Set<String> excluded) {
-            if (value == copy || ((value instanceof String || value instanceof Number) && value.equals(copy))) {
+            if ((value instanceof String || value instanceof Number) && value.equals(copy)) {
+                return null;
+            }
+            String fault = value == null || json == null ? null : faults.of(value, json);
+            if (fault != null) {
+                return new RoundTripDifference("", null, value, copy, fault);
+            }
+            if (value == copy) {
                 return null;
             }
             if (value == null || copy == null) {
@@ -138,8 +158,8 @@ public final class RoundTripCheck {
             if (type != copy.getClass() || type.isArray() || ComparedFields.hasEquals(type)) {
                 return false;
             }
-            String json = mapper.writeValueAsString(value);
-            return (type == Object.class || !json.equals("{}")) && json.equals(mapper.writeValueAsString(copy));
+            String text = mapper.writeValueAsString(value);
+            return (type == Object.class || !text.equals("{}")) && text.equals(mapper.writeValueAsString(copy));
         }
 
         private @Nullable RoundTripDifference compareFields(
@@ -188,7 +208,9 @@ public final class RoundTripCheck {
             for (Object element : elements) {
                 RoundTripDifference difference = compare(element, copies.next(), excluded);
                 if (difference != null) {
-                    return isSorted ? new RoundTripDifference(elements, others) : difference.at(index);
+                    return isSorted && difference.fault() == null
+                            ? new RoundTripDifference(elements, others)
+                            : difference.at(index);
                 }
                 index++;
             }
@@ -205,7 +227,7 @@ public final class RoundTripCheck {
             for (Map.Entry<?, ?> entry : map.entrySet()) {
                 Object key = keys.next();
                 RoundTripDifference difference = compare(entry.getKey(), key, excluded);
-                if (difference != null && isSorted) {
+                if (difference != null && isSorted && difference.fault() == null) {
                     return new RoundTripDifference(map, other);
                 }
                 difference = difference != null ? difference : compare(entry.getValue(), other.get(key), excluded);

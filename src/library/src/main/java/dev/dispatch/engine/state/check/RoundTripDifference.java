@@ -16,43 +16,49 @@ import org.jspecify.annotations.Nullable;
  * A value of a state that would change in a round trip through JSON.
  *
  * @param field the innermost field that has the value
+ * @param fault what {@link TypeFaults} says about a value that is refused even if it comes back equal
  */
 public record RoundTripDifference(
         String path,
         @Nullable Field field,
         @Nullable Object value,
-        @Nullable Object copy) {
+        @Nullable Object copy,
+        @Nullable String fault) {
 
     RoundTripDifference(@Nullable Object value, @Nullable Object copy) {
-        this("", null, value, copy);
+        this("", null, value, copy, null);
     }
 
     RoundTripDifference in(Field outer) {
-        return new RoundTripDifference("." + outer.getName() + path, field == null ? outer : field, value, copy);
+        return new RoundTripDifference("." + outer.getName() + path, field == null ? outer : field, value, copy, fault);
     }
 
     RoundTripDifference at(@Nullable Object key) {
-        return new RoundTripDifference("[" + ReadReport.shorten(String.valueOf(key)) + "]" + path, field, value, copy);
+        return new RoundTripDifference(
+                "[" + ReadReport.shorten(String.valueOf(key)) + "]" + path, field, value, copy, fault);
     }
 
-    public String describe(Remedies remedies) {
-        return "%s would come back as %s instead of %s. %s"
-                .formatted(path.isEmpty() ? "it" : ReadReport.shorten(path), show(copy), show(value), remedy(remedies));
+    public String describe(Refusals refusals) {
+        String place = path.isEmpty() ? "it" : ReadReport.shorten(path);
+        return fault != null
+                ? place + " " + fault
+                : "%s would come back as %s instead of %s. %s"
+                        .formatted(place, show(copy), show(value), remedy(refusals));
     }
 
-    private String remedy(Remedies remedies) {
+    private String remedy(Refusals refusals) {
         if (value instanceof SortedSet || value instanceof SortedMap) {
             return "Use the natural order, or sort in the constructor";
         }
         if (value != null && copy != null && value.getClass() != copy.getClass() && size(value) < 0) {
-            return Remedies.isForeign(value.getClass())
-                    ? remedies.forClass(value.getClass())
+            return Refusals.isForeign(value.getClass())
+                    ? refusals.forClass(value.getClass())
                     : "Declare the field with its exact type, or name the subtypes with @JsonTypeInfo";
         }
         if (copy != null && (value instanceof Temporal || value instanceof Date || value instanceof Calendar)) {
-            return Remedies.forTime(field);
+            return "Use a type of java.time, without a format or serializer that changes it. Annotate the field with @JsonProperty if the class sets it by itself";
         }
-        return field == null ? Remedies.forChangedValue() : remedies.forField(field);
+        return field == null ? Refusals.CHANGED_VALUE : refusals.forField(field);
     }
 
     private static String show(@Nullable Object value) {

@@ -16,6 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
@@ -40,8 +41,12 @@ public final class EnumLabels {
                 .anyMatch(method -> method.getDeclaringClass() != Enum.class);
     }
 
-    /** The constants that have a label and are not pinned. */
+    /** The constants that have a label and are not pinned. None if the enum chooses its texts itself. */
     public static List<Enum<?>> unpinned(MapperConfig<?> config, AnnotatedClass type) {
+        if (hasOwnFormat(config.getAnnotationIntrospector(), config, type)
+                || type.hasAnnotation(JsonDeserialize.class)) {
+            return List.of();
+        }
         Enum<?>[] all = constantsOf(type.getRawType());
         String[] pinned = config.getAnnotationIntrospector().findEnumValues(config, type, all, new String[all.length]);
         return IntStream.range(0, all.length)

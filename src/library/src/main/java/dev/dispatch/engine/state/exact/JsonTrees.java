@@ -64,6 +64,13 @@ public final class JsonTrees {
         return node.isString() ? node.stringValue() : node.isNull() ? "null" : node.toString();
     }
 
+    /** Whether a tree has this text as a value or as a name, at any depth. */
+    public static boolean mentions(JsonNode tree, String text) {
+        return tree.isContainer()
+                ? tree.has(text) || tree.valueStream().anyMatch(inner -> mentions(inner, text))
+                : text(tree).equals(text);
+    }
+
     /** A text that is equal for equal values, whatever the order of their maps and sets. */
     public String fingerprint(JsonNode node) {
         if (node.isObject()) {

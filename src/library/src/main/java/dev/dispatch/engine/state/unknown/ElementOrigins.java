@@ -55,6 +55,13 @@ final class ElementOrigins {
         return origins;
     }
 
+    /** The stored elements that may have become an element without an origin. */
+    List<JsonNode> unrecognized() {
+        return pairs.unpairedLeft().length == 0
+                ? List.of()
+                : IntStream.of(pairs.unpairedRight()).mapToObj(stored::get).toList();
+    }
+
     private void pairByLeaves(JsonNode known) {
         List<List<String>> knownLeaves = leaves(known, knownCounts);
         List<List<String>> storedLeaves = leaves(stored, storedCounts);
@@ -63,9 +70,7 @@ final class ElementOrigins {
         IntFunction<String> ofStored = index -> fingerprint(storedLeaves.get(index), keepsSize);
         pairs.addEqual(ofKnown, ofStored);
         pairByUniqueLeaf(knownLeaves, storedLeaves);
-        if (keepsSize) {
-            pairs.addEqual(index -> "", index -> "");
-        } else if (trees.isSet(known) && report.hasDefaults()) {
+        if (!keepsSize && trees.isSet(known) && report.hasDefaults()) {
             Map<String, Integer> indexes = new HashMap<>();
             IntStream.range(0, known.size()).forEach(index -> indexes.put(ofKnown.apply(index), index));
             for (int index : pairs.unpairedRight()) {

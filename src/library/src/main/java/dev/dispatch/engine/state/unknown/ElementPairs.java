@@ -21,12 +21,15 @@ final class ElementPairs {
     /** The name {@code id}, as the naming strategies spell it. */
     private static final List<String> ID = List.of("id", "Id", "ID");
 
-    private static final Pattern PLACEHOLDER = Pattern.compile("(own|wrapped):([-0]*|-\\d{1,3})");
+    /** Can mean "no id yet": an empty text, 0, the nil UUID or a small negative number. */
+    private static final Pattern PLACEHOLDER = Pattern.compile("[-0]*|-\\d{1,3}");
 
     private final JsonNode left;
     private final JsonNode right;
     private final int[] partners;
     private final BitSet taken = new BitSet();
+    private final Map<String, Integer> leftIds;
+    private final Map<String, Integer> rightIds;
 
     /** Begins with the pairs that have the same unique {@code id}. */
     ElementPairs(JsonNode left, JsonNode right) {
@@ -34,8 +37,9 @@ final class ElementPairs {
         this.right = right;
         this.partners = new int[left.size()];
         Arrays.fill(partners, NONE);
-        Map<String, Integer> rightIds = indexesById(right);
-        indexesById(left).forEach((id, index) -> add(index, rightIds.getOrDefault(id, NONE)));
+        this.rightIds = indexesById(right);
+        this.leftIds = indexesById(left);
+        leftIds.forEach((id, index) -> add(index, rightIds.getOrDefault(id, NONE)));
     }
 
     private static Map<String, Integer> indexesById(JsonNode array) {
@@ -49,31 +53,23 @@ final class ElementPairs {
         return indexes;
     }
 
-    /** An own id never equals a wrapped one, because an element with a single field only looks like a wrapper. */
+    /**
+     * Returns null if the element has no id, or only a placeholder. An own id never equals a wrapped one, because an
+     * element with a single field only looks like a wrapper.
+     */
     static @Nullable String idOf(JsonNode element) {
         JsonNode fields = fieldsOf(element);
         for (String name : ID) {
             if (fields.hasNonNull(name)) {
-                return (element.has(name) ? "own:" : "wrapped:") + JsonTrees.text(fields.get(name));
+                String id = JsonTrees.text(fields.get(name));
+                return PLACEHOLDER.matcher(id).matches() ? null : (element.has(name) ? "own:" : "wrapped:") + id;
             }
         }
         return null;
     }
 
-    /**
-     * Whether a result of {@link #idOf} can mean "no id yet": it is empty, 0, the nil UUID or a small negative number.
-     */
-    static boolean isPlaceholder(String id) {
-        return PLACEHOLDER.matcher(id).matches();
-    }
-
-    static boolean hasIdZero(JsonNode element) {
-        String id = idOf(element);
-        return "own:0".equals(id) || "wrapped:0".equals(id);
-    }
-
     /** Looks through a wrapper, such as one that names the subtype. */
-    static JsonNode fieldsOf(JsonNode element) {
+    private static JsonNode fieldsOf(JsonNode element) {
         JsonNode inner = element;
         if (element.isObject() && element.size() == 1 && ID.stream().noneMatch(element::has)) {
             inner = element.iterator().next();
@@ -81,6 +77,12 @@ final class ElementPairs {
             inner = element.get(1);
         }
         return inner.isObject() ? inner : element;
+    }
+
+    /** Whether a left element has an {@code id} that no other left element has, and no right element. */
+    boolean isGoneById(int index) {
+        String id = idOf(left.get(index));
+        return leftIds.getOrDefault(id, NONE) == index && !rightIds.containsKey(id);
     }
 
     /** The right partner of a left element, or {@link #NONE}. */

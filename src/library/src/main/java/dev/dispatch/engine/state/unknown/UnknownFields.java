@@ -3,30 +3,51 @@ package dev.dispatch.engine.state.unknown;
 import dev.dispatch.engine.state.exact.JsonTrees;
 import dev.dispatch.engine.state.exact.ReadReport;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Carries over to the next state what only another version of the application knows: its fields, and the values that
  * this version reads as a default. It walks three trees together: <i>stored</i> is the former JSON, <i>known</i> is the
  * former state as this version writes it, and <i>next</i> is the new state.
+ *
+ * <p>It never guesses which object is which. An element of a collection is recognized by its {@code id}, or because it
+ * is unchanged. Any other object is recognized by its place. A former object that is not recognized has <i>left</i>,
+ * and a next one has <i>arrived</i>. If one object leaves and another arrives, they may be the same. The unknown fields
+ * of the former one are then {@link #unplaced}.
  */
 public final class UnknownFields {
     private final JsonTrees trees;
     private final ReadReport report;
+    private final Set<String> unplaced = new TreeSet<>();
+
+    /**
+     * The unknown fields of the objects that have left. The key is the collection if the object has an {@code id},
+     * because an element with another {@code id} in that collection is another object. Otherwise the key is the object.
+     */
+    private final IdentityHashMap<JsonNode, Set<String>> left = new IdentityHashMap<>();
+
+    /** The objects that have arrived, with keys as in {@link #left}. */
+    private final Set<JsonNode> arrived = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** The fingerprints of all objects in the former state. */
+    private final Set<String> formerObjects = new HashSet<>();
+
     private int restoredValues;
-    private @Nullable String lost;
 
     public UnknownFields(ObjectWriter writer, ReadReport report) {
         this.trees = new JsonTrees(writer);
@@ -34,52 +55,107 @@ public final class UnknownFields {
     }
 
     public byte[] carryOver(byte[] stored, Object before, Object after) {
-        return trees.write(carryOver(JsonTrees.parse(stored), trees.of(before), trees.of(after)));
+        JsonNode known = trees.of(before);
+        objectsIn(known).map(trees::fingerprint).forEach(formerObjects::add);
+        JsonNode next = carryOver(JsonTrees.parse(stored), known, trees.of(after));
+        left.forEach((key, fields) -> {
+            if (arrived.size() > (arrived.contains(key) ? 1 : 0)) {
+                unplaced.addAll(fields);
+            }
+        });
+        return trees.write(next);
     }
 
-    /** A field or constant that was dropped because its element could not be recognized; null if there is none. */
-    public @Nullable String lost() {
-        return lost;
+    /** The fields and constants that the new JSON lacks, although their object may still exist. */
+    public Set<String> unplaced() {
+        return unplaced;
     }
 
     /** Returns what to write in the place of {@code next}, which it may change. */
     private JsonNode carryOver(JsonNode stored, JsonNode known, JsonNode next) {
         if (stored.isObject() && known.isObject() && next instanceof ObjectNode target) {
             carryOverInObject(stored, known, target);
-        } else if (stored.isArray() && known.isArray() && next instanceof ArrayNode target && !stored.equals(known)) {
-            carryOverInArray(stored, known, target);
+        } else if (stored.isArray() && known.isArray() && next instanceof ArrayNode target) {
+            if (!stored.equals(known) || !known.equals(next)) {
+                carryOverInArray(stored, known, target);
+            }
         } else if (report.isReadAsDefault(stored, known) && known.equals(next)) {
             restoredValues++;
             return stored;
+        } else if (known.isContainer() || next.isContainer()) {
+            return replace(stored, known, next);
         }
         return next;
     }
 
+    /** For the value of a field or of a map's entry, which is the same object unless something shows the opposite. */
+    private JsonNode carryOverInPlace(JsonNode stored, JsonNode known, JsonNode next) {
+        if (!known.isObject() || !next.isObject() || known.equals(next)) {
+            return carryOver(stored, known, next);
+        }
+        String id = ElementPairs.idOf(known);
+        boolean isAnother = id != null ? !id.equals(ElementPairs.idOf(next)) : hasMoved(known, next);
+        return isAnother ? replace(stored, known, next) : carryOver(stored, known, next);
+    }
+
+    /** Whether the former state had the next object in another place, as after {@code previous = current}. */
+    private boolean hasMoved(JsonNode known, JsonNode next) {
+        String fingerprint = trees.fingerprint(next);
+        return formerObjects.contains(fingerprint) && !fingerprint.equals(trees.fingerprint(known));
+    }
+
+    private JsonNode replace(JsonNode stored, JsonNode known, JsonNode next) {
+        leave(known, stored, known);
+        arrive(next, next);
+        return next;
+    }
+
     private void carryOverInObject(JsonNode stored, JsonNode known, ObjectNode next) {
-        // Another subtype may mean something else by a name
-        boolean isSameType = Objects.equals(trees.typeOf(known), trees.typeOf(next));
-        if (report.hasDefaults() && trees.isMap(known) && trees.isMap(next)) {
+        if (trees.isMap(known) && trees.isMap(next)) {
             carryOverInMap(stored, known, next);
             return;
         }
+        // Another subtype may mean something else by a name
+        boolean isSameType = Objects.equals(trees.typeOf(known), trees.typeOf(next));
+        if (!isSameType) {
+            arrive(next, next);
+        }
+        next.forEachEntry((name, value) -> {
+            if (!known.has(name) || (!stored.has(name) && !isRenamed(name, stored))) {
+                arrive(value, value);
+            }
+        });
         Set<String> kept = new HashSet<>(); // of several names of a property, the first is the fresh one
         for (Map.Entry<String, JsonNode> field : stored.properties()) {
             List<String> names = knownNames(field.getKey(), known);
-            if (names.isEmpty() && report.isUnknown(field.getKey()) && isSameType) {
-                next.putIfAbsent(field.getKey(), field.getValue());
+            if (names.isEmpty() && report.isUnknown(field.getKey())) {
+                if (isSameType) {
+                    next.putIfAbsent(field.getKey(), field.getValue());
+                } else {
+                    unplaced.add(field.getKey());
+                }
             }
             for (String name : names) {
-                if (next.has(name)
-                        && kept.add(name)
-                        && (isSameType || field.getValue().isContainer())) {
-                    next.set(name, carryOver(field.getValue(), known.get(name), next.get(name)));
+                if (!kept.add(name)) {
+                    continue;
+                }
+                if (next.has(name) && (isSameType || field.getValue().isContainer())) {
+                    next.set(name, carryOverInPlace(field.getValue(), known.get(name), next.get(name)));
+                } else {
+                    leave(known, field.getValue(), known.get(name));
                 }
             }
         }
     }
 
+    private boolean isRenamed(String name, JsonNode stored) {
+        return stored.propertyNames().stream()
+                .anyMatch(alias -> report.namesOf(alias).contains(name));
+    }
+
     /**
-     * Restores the keys that were read as a default. Of several such keys, the map has seen only the last one's value.
+     * Pairs the entries by their keys, and restores the keys that were read as a default. Of several such keys, the map
+     * has seen only the last one's value.
      */
     private void carryOverInMap(JsonNode stored, JsonNode known, ObjectNode next) {
         Map<String, List<String>> storedKeys = new HashMap<>();
@@ -87,21 +163,26 @@ public final class UnknownFields {
             Stream.concat(Stream.of(key), report.defaultsOf(key).stream())
                     .filter(known::has)
                     .findFirst()
-                    .ifPresent(read -> storedKeys
-                            .computeIfAbsent(read, any -> new ArrayList<>())
-                            .add(key));
+                    .ifPresentOrElse(
+                            read -> storedKeys
+                                    .computeIfAbsent(read, any -> new ArrayList<>())
+                                    .add(key),
+                            // This version spells the key in another way, so nothing shows which entry it is
+                            () -> collectUnknown(stored.get(key), MissingNode.getInstance(), unplaced));
         }
         Map<String, JsonNode> entries = new LinkedHashMap<>();
         next.forEachEntry((key, value) -> {
-            List<String> keys = storedKeys.get(key);
+            List<String> keys = storedKeys.remove(key);
             if (keys == null) {
+                arrive(value, value);
                 entries.put(key, value);
             } else {
                 keys.forEach(each -> entries.put(each, stored.get(each)));
                 String last = keys.get(keys.size() - 1);
-                entries.put(last, carryOver(stored.get(last), known.get(key), value));
+                entries.put(last, carryOverInPlace(stored.get(last), known.get(key), value));
             }
         });
+        storedKeys.forEach((key, keys) -> keys.forEach(each -> leave(known, stored.get(each), known.get(key))));
         next.removeAll().setAll(entries);
     }
 
@@ -114,22 +195,49 @@ public final class UnknownFields {
     }
 
     private void carryOverInArray(JsonNode stored, JsonNode known, ArrayNode next) {
-        ElementOrigins allOrigins = new ElementOrigins(stored, known, trees, report);
-        ElementSuccessors successors = new ElementSuccessors(known, next, trees);
+        ElementOrigins origins = new ElementOrigins(stored, known, trees, report);
+        origins.unrecognized().forEach(element -> collectUnknown(element, MissingNode.getInstance(), unplaced));
+        List<String> fingerprints = known.valueStream().map(trees::fingerprint).toList();
+        ElementPairs pairs = new ElementPairs(known, next);
+        pairs.addEqual(fingerprints::get, index -> trees.fingerprint(next.get(index)));
+        for (int index : pairs.unpairedRight()) {
+            arrive(ElementPairs.idOf(next.get(index)) == null ? next.get(index) : next, next.get(index));
+        }
+        Set<String> ambiguous = findAmbiguous(fingerprints, pairs, origins);
         for (int former = 0; former < known.size(); former++) {
-            List<JsonNode> origins = allOrigins.of(former);
-            int index = successors.of(former);
-            if (origins.isEmpty()) {
-                continue;
-            }
-            if (index != ElementPairs.NONE) {
-                List<JsonNode> elements = carryOverFromEach(origins, known.get(former), next.get(index));
+            JsonNode element = known.get(former);
+            List<JsonNode> own = origins.of(former);
+            int index = pairs.partnerOf(former);
+            if (ambiguous.contains(fingerprints.get(former))) {
+                own.forEach(origin -> collectUnknown(origin, element, unplaced));
+            } else if (index == ElementPairs.NONE && element.isContainer()) {
+                JsonNode key = pairs.isGoneById(former) ? next : element;
+                own.forEach(origin -> leave(key, origin, element));
+            } else if (index != ElementPairs.NONE && !own.isEmpty()) {
+                List<JsonNode> elements = carryOverFromEach(own, element, next.get(index));
                 next.set(index, elements.get(0));
                 next.addAll(elements.subList(1, elements.size()));
-            } else if (lost == null && known.get(former).isContainer() && successors.isDoubtful(former)) {
-                lost = findUnknown(origins.get(0), known.get(former));
             }
         }
+    }
+
+    /** Finds elements that look equal but are stored differently, if only some of them stay. Nothing shows which. */
+    private static Set<String> findAmbiguous(List<String> fingerprints, ElementPairs pairs, ElementOrigins origins) {
+        Map<String, Set<List<JsonNode>>> variants = new HashMap<>();
+        for (int former : pairs.unpairedLeft()) {
+            variants.computeIfAbsent(fingerprints.get(former), any -> new HashSet<>())
+                    .add(origins.of(former));
+        }
+        Set<String> ambiguous = new HashSet<>();
+        for (int former = 0; former < fingerprints.size(); former++) {
+            Set<List<JsonNode>> gone = variants.get(fingerprints.get(former));
+            if (gone != null
+                    && pairs.partnerOf(former) != ElementPairs.NONE
+                    && !gone.equals(Set.of(origins.of(former)))) {
+                ambiguous.add(fingerprints.get(former));
+            }
+        }
+        return ambiguous;
     }
 
     /** A set merges elements whose constants are read as the same default. This method separates them again. */
@@ -146,18 +254,38 @@ public final class UnknownFields {
         return List.copyOf(parts.values());
     }
 
-    private @Nullable String findUnknown(JsonNode stored, JsonNode known) {
-        String found = report.isReadAsDefault(stored, known) ? JsonTrees.text(stored) : null;
+    private void leave(JsonNode key, JsonNode stored, JsonNode known) {
+        collectUnknown(stored, known, left.computeIfAbsent(key, any -> new HashSet<>()));
+    }
+
+    private void arrive(JsonNode key, JsonNode next) {
+        if (objectsIn(next).findAny().isPresent()) {
+            arrived.add(key);
+        }
+    }
+
+    /** The objects at any depth, without maps. */
+    private Stream<JsonNode> objectsIn(JsonNode node) {
+        Stream<JsonNode> inner = node.valueStream().flatMap(this::objectsIn);
+        return node.isObject() && !trees.isMap(node) ? Stream.concat(Stream.of(node), inner) : inner;
+    }
+
+    private void collectUnknown(JsonNode stored, JsonNode known, Set<String> found) {
+        if (stored.isValueNode()
+                && !stored.equals(known)
+                && !report.defaultsOf(JsonTrees.text(stored)).isEmpty()) {
+            found.add(JsonTrees.text(stored));
+        }
         for (String name : stored.propertyNames()) {
-            if (found == null) {
-                found = report.isUnknown(name) && !known.has(name)
-                        ? name
-                        : findUnknown(stored.get(name), known.path(name));
+            if (!known.has(name)
+                    && (report.isUnknown(name) || !report.defaultsOf(name).isEmpty())) {
+                found.add(name);
+            } else {
+                collectUnknown(stored.get(name), known.path(name), found);
             }
         }
-        for (int index = 0; found == null && stored.has(index); index++) {
-            found = findUnknown(stored.get(index), known.path(index));
+        for (int index = 0; stored.has(index); index++) {
+            collectUnknown(stored.get(index), known.path(index), found);
         }
-        return found;
     }
 }

@@ -3,7 +3,7 @@
  * none. Begin with {@link UnknownFields}, which copies them from the stored JSON into the next state.
  *
  * <p>Inside a list or a set, it must first find out which element is which. {@link ElementOrigins} pairs the stored
- * elements with those that were read, and {@link ElementSuccessors} pairs these with the elements after the turn.
+ * elements with those that were read, and {@link ElementPairs} pairs these with the elements after the turn.
  */
 @NullMarked
 package dev.dispatch.engine.state.unknown;

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
-import dev.dispatch.engine.state.check.TypeInspector;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.worker.AutoConfigureTestWorkers;
 import dev.dispatch.worker.Receiver;
@@ -67,11 +67,11 @@ import tools.jackson.databind.ser.VirtualBeanPropertyWriter;
 import tools.jackson.databind.util.StdConverter;
 
 /**
- * The check of types runs no code of the application that may need something from later in the start. A class whose
- * initializer has failed once stays unusable, so each case has its own classes.
+ * The start runs no code of the application that may need something from later in the start. A class whose initializer
+ * has failed once stays unusable, so each case has its own classes.
  */
 @SuppressWarnings("UnusedMethod") // Jackson calls the methods
-class TypeCheckSideEffectsTests {
+class StartSideEffectsTests {
 
     /** The code of the application that has run. */
     private static final List<String> calls = new CopyOnWriteArrayList<>();
@@ -85,6 +85,7 @@ class TypeCheckSideEffectsTests {
     }
 
     enum Priority {
+        @JsonProperty("high")
         HIGH;
 
         private final String label = Helpdesk.context.orElseThrow().getId();
@@ -496,7 +497,7 @@ class TypeCheckSideEffectsTests {
                 WithSetterOfAnotherType.class
             })
     void codeThatOnlyWritesANestedClassDoesNotRunAtTheStart(Class<?> nested) {
-        assertThat(callsOfTheCheck(JsonMapper.builder(), nested)).isEmpty();
+        assertThat(callsOfTheCodec(JsonMapper.builder(), nested)).isEmpty();
     }
 
     static class Plain {
@@ -510,7 +511,7 @@ class TypeCheckSideEffectsTests {
                         Plain.class,
                         type -> type.setInclude(JsonInclude.Value.construct(JsonInclude.Include.NON_DEFAULT, null)));
 
-        assertThat(callsOfTheCheck(mapper, Plain.class)).isEmpty();
+        assertThat(callsOfTheCodec(mapper, Plain.class)).isEmpty();
     }
 
     @Test
@@ -527,7 +528,7 @@ class TypeCheckSideEffectsTests {
         JsonMapper.Builder mapper =
                 JsonMapper.builder().addModule(new SimpleModule().addSerializer(Plain.class, serializer));
 
-        assertThat(callsOfTheCheck(mapper, Plain.class)).isEmpty();
+        assertThat(callsOfTheCodec(mapper, Plain.class)).isEmpty();
     }
 
     enum Adapted {
@@ -557,7 +558,7 @@ class TypeCheckSideEffectsTests {
             }
         });
 
-        assertThat(callsOfTheCheck(mapper, WithAdapter.class)).isEmpty();
+        assertThat(callsOfTheCodec(mapper, WithAdapter.class)).isEmpty();
     }
 
     enum Replaced {
@@ -586,7 +587,7 @@ class TypeCheckSideEffectsTests {
             }
         });
 
-        assertThat(callsOfTheCheck(JsonMapper.builder().addModule(module), WithReplacedReader.class))
+        assertThat(callsOfTheCodec(JsonMapper.builder().addModule(module), WithReplacedReader.class))
                 .isEmpty();
     }
 
@@ -595,37 +596,10 @@ class TypeCheckSideEffectsTests {
         assertThat(callsAtTheStart(JsonMapper.builder(), WithDefaults.class)).isEmpty();
     }
 
-    interface Unreadable {}
-
-    static class WithOtherContainers {
-        public Optional<Unreadable> getValue() {
-            return Optional.empty();
-        }
-
-        public void setValue(Unreadable value) {}
-    }
-
-    @Test
-    void typeIsStillCheckedIfItsGetterWrapsIt() {
-        TypeInspector inspector = new TypeInspector(JsonMapper.shared());
-
-        inspector.visit(JsonMapper.shared().constructType(WithOtherContainers.class));
-
-        assertThat(inspector.findings())
-                .singleElement()
-                .asString()
-                .startsWith("Jackson cannot read " + Unreadable.class.getName());
-    }
-
-    private static List<String> callsOfTheCheck(JsonMapper.Builder builder, Class<?> nested) {
+    private static List<String> callsOfTheCodec(JsonMapper.Builder builder, Class<?> nested) {
         JsonMapper mapper = builder.build();
         JavaType state = mapper.getTypeFactory().constructParametricType(Nesting.class, nested);
-        var unused = new StateCodec<>(mapper, state);
-        assertThat(calls).as("calls of the codec").isEmpty();
-
-        TypeInspector inspector = new TypeInspector(mapper);
-        inspector.visit(state);
-        assertThat(inspector.findings()).isEmpty();
+        var unused = new StateCodec<>(mapper, state).fingerprint();
         return calls;
     }
 
@@ -664,6 +638,7 @@ class TypeCheckSideEffectsTests {
 
     private static <S> List<String> callsAtTheStart(JsonMapper.Builder mapper, Class<S> type) {
         var unused = new TestWorkers<>((state, turn) -> state, type, Instant.EPOCH, mapper.build());
+        var alsoUnused = Codecs.codec(mapper.build(), type).fingerprint();
         return calls;
     }
 }
