@@ -13,9 +13,14 @@ package dev.dispatch.worker;
  *   <li>{@code LocalDate} cannot hold a time other than midnight, and {@code LocalTime} cannot hold a date.
  *   <li>{@code LocalDateTime} cannot hold a time with an offset or a zone.
  *   <li>{@code Instant} cannot hold an offset other than UTC and that of the mapper's time zone.
- *   <li>A time cannot hold a number that gives an absurd year, as milliseconds do if they are read as seconds.
+ *   <li>A time or a {@code Duration} cannot hold a number, unless the mapper or a {@code @JsonFormat} gives its unit.
+ *       Seconds with nine decimals are the exception, because Jackson writes times that way. So an integer type cannot
+ *       hold them.
+ *   <li>An enum cannot hold the position of a constant, unless it is written that way.
  *   <li>{@code Date} cannot hold a fraction of a millisecond.
  *   <li>A {@code Set} cannot hold equal elements.
+ *   <li>A class with {@code @JsonFormat(shape = ARRAY)} cannot hold more values than it has fields. Put that annotation
+ *       on the class, because on a field it makes Jackson skip such values unnoticed.
  * </ul>
  *
  * <p>To convert such values on purpose, give the field a converter or a deserializer with {@code @JsonDeserialize}. The

@@ -70,9 +70,6 @@ class ChangedTimeTypesTests {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             instant      | '2026-01-01T00:00:00+0000'  | 2026-01-01T00:00:00Z
             tokyo        | '2026-01-01T09:00:00+09:00' | 2026-01-01T00:00:00Z
-            instant      | 1767225600                  | 2026-01-01T00:00:00Z
-            instant      | 253402300799                | 9999-12-31T23:59:59Z
-            instant      | 31556889864403199           | +1000000000-12-31T23:59:59Z
             instant      | 1767225600000.000000000     | +57971-
             instant      | '+57971-01-01T00:00:00Z'    | +57971-
             millis       | 1767225600000               | 2026-01-01T00:00:00Z
@@ -90,9 +87,9 @@ class ChangedTimeTypesTests {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             instant | '2026-01-01T09:00:00+02:00' | cannot hold
-            instant | 1767225600000               | year 57971. For milliseconds, add @JsonFormat
+            instant | 1767225600000               | no unit. For milliseconds, add @JsonFormat
             instant | '1767225600000'             | @JsonFormat
-            instant | 1.7672256E12                | @JsonFormat
+            instant | 1.7672256E12                | @JsonDeserialize
             instant | -315619200000               | @JsonFormat
             offset  | 1767225600000               | @JsonFormat
             zoned   | 1767225600000               | @JsonFormat
@@ -101,7 +98,7 @@ class ChangedTimeTypesTests {
             day     | 1767225600                  | @JsonDeserialize
             date    | 1767225600000000            | @JsonDeserialize
             """)
-    void foreignOffsetAndAbsurdYearAreRefused(String field, String stored, String error) {
+    void foreignOffsetAndNumberWithoutUnitAreRefused(String field, String stored, String error) {
         byte[] json = json("{'%s':%s}".formatted(field, stored));
         assertThatIllegalStateException().isThrownBy(() -> STATES.read(json)).withMessageContainingAll(field, error);
         assertThatIllegalStateException().isThrownBy(() -> MESSAGES.read("Times", json));

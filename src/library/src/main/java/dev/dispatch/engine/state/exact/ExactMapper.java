@@ -31,7 +31,7 @@ import tools.jackson.databind.ser.ValueSerializerModifier;
  * Derives a mapper that loses nothing from the application's mapper. It still reads whatever that mapper has written.
  */
 public final class ExactMapper {
-    public static final JsonInclude.Value ALWAYS =
+    private static final JsonInclude.Value ALWAYS =
             JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS);
 
     private ExactMapper() {}
@@ -51,7 +51,8 @@ public final class ExactMapper {
             boolean readsDefaults) {
         MapperBuilder<?, ?> mapper = application.rebuild();
         LossDetector losses = new LossDetector(
-                readsDefaults && !application.isEnabled(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES));
+                readsDefaults && !application.isEnabled(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES),
+                application.serializationConfig());
         // Before all modules, so that the deserializers of the application win
         mapper.deserializerFactory(mapper.deserializerFactory().withAdditionalDeserializers(losses.optionalNumbers()));
         if (readsDefaults) {

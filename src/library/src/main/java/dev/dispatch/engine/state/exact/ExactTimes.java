@@ -1,6 +1,8 @@
 package dev.dispatch.engine.state.exact;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -16,58 +18,85 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.io.NumberInput;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.ext.javatime.deser.InstantDeserializer;
 import tools.jackson.databind.ext.javatime.deser.LocalDateDeserializer;
 import tools.jackson.databind.ext.javatime.deser.LocalDateTimeDeserializer;
 import tools.jackson.databind.ext.javatime.deser.LocalTimeDeserializer;
 
 /**
- * Checks that a time has lost nothing of its stored text, and that a stored number was read in the right unit.
+ * Checks that a time has lost nothing of its stored text, and that the unit of a stored number is certain.
  *
  * @param isIso whether texts are in ISO 8601. In a pattern of the application, T and Z can be literals
  * @param zones the zones in which Jackson writes a {@code Date}. An {@code Instant} may drop only their offsets
+ * @param hasUnit whether the application has said in which unit the field counts an integer
  */
 @SuppressWarnings("JavaUtilDate") // states may have them
-record ExactTimes(boolean isIso, List<TimeZone> zones) implements LossDetector.Rule {
+record ExactTimes(boolean isIso, List<TimeZone> zones, boolean hasUnit) implements LossDetector.Rule {
     private static final Set<Object> ISO = Set.of(
             LocalDateDeserializer.INSTANCE,
             LocalTimeDeserializer.INSTANCE,
             LocalDateTimeDeserializer.INSTANCE,
             InstantDeserializer.INSTANT);
 
-    private static final List<Class<?>> READ_FROM_NUMBERS = List.of(
-            Instant.class, OffsetDateTime.class, ZonedDateTime.class, LocalDate.class, Date.class, Calendar.class);
+    /** Jackson reads a number as seconds or as milliseconds, depending on its settings. */
+    private static final List<Class<?>> FROM_TIMESTAMPS =
+            List.of(Duration.class, Instant.class, OffsetDateTime.class, ZonedDateTime.class);
 
     private static final Pattern FINER_THAN_MILLIS = Pattern.compile(":\\d\\d\\.\\d{3}0*[1-9]");
     private static final Pattern MIDNIGHT = Pattern.compile("T[0:.]+Z?$");
     private static final Pattern OFFSET = Pattern.compile("[-+][:\\d]+$");
 
-    /** Jackson writes a time as seconds with nine decimals, so the unit of such a number is certain. */
-    private static final Pattern WRITTEN_AS_SECONDS = Pattern.compile("-?\\d+\\.\\d{9}");
-
-    private static final long SECONDS_PER_YEAR = 31_556_952;
-    private static final long LAST_PLAUSIBLE_YEAR = 10_000;
-
-    /** Later times stand for "never", such as {@code Instant.MAX} and {@code Long.MAX_VALUE} milliseconds. */
-    private static final long YEAR_OF_NEVER = 290_000_000;
+    private static final Pattern INTEGER = Pattern.compile("-?\\d+");
+    private static final int DECIMALS_OF_SECONDS = 9;
 
     /** Returns null if the type is no time, or has nothing to check. */
-    static @Nullable ExactTimes of(Class<?> type, Object deserializer) {
+    static @Nullable ExactTimes of(Class<?> type, Object deserializer, SerializationConfig application) {
         boolean isIso = ISO.contains(deserializer);
-        return isIso || READ_FROM_NUMBERS.stream().anyMatch(time -> time.isAssignableFrom(type))
-                ? new ExactTimes(isIso, List.of())
-                : null;
+        if (isDate(type)) { // always in milliseconds
+            boolean isWrittenAsNumber = application.isEnabled(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
+                    || application.isEnabled(DateTimeFeature.WRITE_DATE_KEYS_AS_TIMESTAMPS);
+            return new ExactTimes(isIso, List.of(), isWrittenAsNumber);
+        }
+        if (FROM_TIMESTAMPS.contains(type)) {
+            return new ExactTimes(
+                    isIso, List.of(), !application.isEnabled(DateTimeFeature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS));
+        }
+        return isIso || type == LocalDate.class ? new ExactTimes(isIso, List.of(), false) : null;
     }
 
-    ExactTimes forField(JsonFormat.Value format, TimeZone zone) {
+    private static boolean isDate(Class<?> type) {
+        return Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type);
+    }
+
+    ExactTimes forField(Class<?> type, JsonFormat.Value format, TimeZone zone) {
+        Boolean countsSeconds = format.getFeature(JsonFormat.Feature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS);
+        boolean declaresUnit = FROM_TIMESTAMPS.contains(type)
+                ? countsSeconds != null || (type == Duration.class && format.hasPattern())
+                : format.getShape().isNumeric() || (isDate(type) && Boolean.FALSE.equals(countsSeconds));
         return new ExactTimes(
                 isIso && !format.hasPattern(),
-                format.hasTimeZone() ? List.of(zone, format.getTimeZone()) : List.of(zone));
+                format.hasTimeZone() ? List.of(zone, format.getTimeZone()) : List.of(zone),
+                hasUnit || declaresUnit);
+    }
+
+    /** Jackson writes a time as seconds with nine decimals, so the unit of such a number is certain. */
+    static boolean isWrittenAsSeconds(String text) {
+        return NumberInput.looksLikeValidNumber(text) && new BigDecimal(text).scale() == DECIMALS_OF_SECONDS;
+    }
+
+    /** Jackson applies a declared unit only to an integer. Zero is the same in each unit. */
+    private boolean lacksUnit(String text) {
+        return NumberInput.looksLikeValidNumber(text)
+                && !(hasUnit && INTEGER.matcher(text).matches())
+                && !isWrittenAsSeconds(text)
+                && !ExactNumbers.isSameAmount("0", text);
     }
 
     @Override
     public boolean holds(Object time, String text) {
-        if (hasWrongUnit(time, text)) {
+        if (lacksUnit(text)) {
             return false;
         }
         if (time instanceof Date || time instanceof Calendar) {
@@ -87,46 +116,18 @@ record ExactTimes(boolean isIso, List<TimeZone> zones) implements LossDetector.R
 
     @Override
     public String explain(Object time, String text) {
-        if (!hasWrongUnit(time, text)) {
+        if (!lacksUnit(text)) {
             return "";
         }
-        String remedy = time instanceof Instant || time instanceof OffsetDateTime || time instanceof ZonedDateTime
-                ? "For milliseconds, add @JsonFormat(without = READ_DATE_TIMESTAMPS_AS_NANOSECONDS). Otherwise convert"
-                : "Convert";
-        return ", which would be about the year %s. %s the number with @JsonDeserialize".formatted(year(time), remedy);
+        String remedy = time instanceof LocalDate || !INTEGER.matcher(text).matches()
+                ? "Convert"
+                : "For milliseconds, add @JsonFormat(without = READ_DATE_TIMESTAMPS_AS_NANOSECONDS). Otherwise convert";
+        return ", because the number has no unit. %s the number with @JsonDeserialize".formatted(remedy);
     }
 
     private boolean hasImpliedOffset(Instant time, String text) {
         Matcher offset = OFFSET.matcher(text);
         long millis = offset.find() ? ZoneOffset.of(offset.group()).getTotalSeconds() * 1_000L : 0;
         return millis == 0 || zones.stream().anyMatch(zone -> zone.getOffset(time.toEpochMilli()) == millis);
-    }
-
-    private static boolean hasWrongUnit(Object time, String text) {
-        long year = year(time);
-        return (year < 0 || year > LAST_PLAUSIBLE_YEAR)
-                && Math.abs(year) < YEAR_OF_NEVER
-                && NumberInput.looksLikeValidNumber(text)
-                && !WRITTEN_AS_SECONDS.matcher(text).matches();
-    }
-
-    /** The approximate year; 0 for the types that Jackson does not read from a number. */
-    private static long year(Object time) {
-        if (time instanceof Instant instant) {
-            return LocalDate.EPOCH.getYear() + instant.getEpochSecond() / SECONDS_PER_YEAR;
-        }
-        if (time instanceof Date date) {
-            return year(Instant.ofEpochMilli(date.getTime()));
-        }
-        if (time instanceof Calendar calendar) {
-            return year(calendar.toInstant());
-        }
-        if (time instanceof OffsetDateTime offset) {
-            return offset.getYear();
-        }
-        if (time instanceof ZonedDateTime zoned) {
-            return zoned.getYear();
-        }
-        return time instanceof LocalDate date ? date.getYear() : 0;
     }
 }

@@ -23,9 +23,12 @@ import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.jdk.EnumDeserializer;
 import tools.jackson.databind.deser.jdk.NumberDeserializers;
 import tools.jackson.databind.deser.jdk.PrimitiveArrayDeserializers;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
@@ -33,6 +36,7 @@ import tools.jackson.databind.deser.std.StdConvertingDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalDoubleDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalIntDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalLongDeserializer;
+import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.module.SimpleDeserializers;
 import tools.jackson.databind.type.ArrayType;
 import tools.jackson.databind.type.CollectionType;
@@ -42,7 +46,7 @@ import tools.jackson.databind.type.CollectionType;
  * each value while that value is parsed. The application's own deserializers are not checked, so they can convert
  * values on purpose.
  */
-public final class LossDetector extends ValueDeserializerModifier {
+final class LossDetector extends ValueDeserializerModifier {
     interface Rule {
         boolean holds(Object value, String text);
 
@@ -66,7 +70,11 @@ public final class LossDetector extends ValueDeserializerModifier {
     /** Whether a primitive reads null as its default, instead of reporting a loss. */
     private final boolean acceptsNull;
 
-    LossDetector(boolean acceptsNull) {
+    /** The first stores have what the application's own mapper has written. */
+    private final SerializationConfig application;
+
+    LossDetector(boolean acceptsNull, SerializationConfig application) {
+        this.application = application;
         this.acceptsNull = acceptsNull;
     }
 
@@ -81,7 +89,21 @@ public final class LossDetector extends ValueDeserializerModifier {
     @Override
     public ValueDeserializer<?> modifyDeserializer(
             DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> deserializer) {
-        return checked(bean.getBeanClass(), deserializer);
+        JsonFormat.Value format = config.getAnnotationIntrospector().findFormat(config, bean.getClassInfo());
+        return format != null && format.getShape() == JsonFormat.Shape.ARRAY
+                ? new CheckedTuple(deserializer, bean.get().findProperties().size())
+                : checked(bean.getBeanClass(), deserializer);
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyEnumDeserializer(
+            DeserializationConfig config,
+            JavaType type,
+            BeanDescription.Supplier bean,
+            ValueDeserializer<?> deserializer) {
+        return deserializer instanceof EnumDeserializer && !application.isEnabled(EnumFeature.WRITE_ENUMS_USING_INDEX)
+                ? new CheckedScalar(deserializer, new OrdinalRule(bean.get().findJsonValueAccessor()))
+                : deserializer;
     }
 
     @Override
@@ -130,12 +152,12 @@ public final class LossDetector extends ValueDeserializerModifier {
         return rule == null ? deserializer : new CheckedScalar(deserializer, rule);
     }
 
-    private static @Nullable Rule ruleFor(Class<?> type, Object deserializer) {
+    private @Nullable Rule ruleFor(Class<?> type, Object deserializer) {
         if (!isStandard(deserializer)) {
             return null;
         }
         if (NUMBERS.contains(type)) {
-            return (number, text) -> ExactNumbers.holds(number, text) || isWord(text);
+            return new NumberRule();
         }
         if (type == Boolean.class) {
             return (flag, text) ->
@@ -149,7 +171,7 @@ public final class LossDetector extends ValueDeserializerModifier {
             return (wrapper, text) ->
                     !NumberInput.looksLikeValidNumber(text) || ExactNumbers.holds(Double.valueOf(text), text);
         }
-        return ExactTimes.of(type, deserializer);
+        return ExactTimes.of(type, deserializer, application);
     }
 
     /** Jackson makes no number or flag of a text such as "n/a", so a handler of the application has converted it. */
@@ -157,8 +179,9 @@ public final class LossDetector extends ValueDeserializerModifier {
         return !text.strip().equals("null") && !text.isBlank() && text.chars().noneMatch(Character::isDigit);
     }
 
-    public static boolean isStandard(Object deserializer) {
+    static boolean isStandard(Object deserializer) {
         return deserializer instanceof ExactZones.Deserializer
+                || deserializer instanceof CheckedScalar
                 || (deserializer.getClass().getName().startsWith("tools.jackson.databind.")
                         && !(deserializer instanceof StdConvertingDeserializer));
     }
@@ -172,6 +195,45 @@ public final class LossDetector extends ValueDeserializerModifier {
                 .addLoss(
                         type.getSimpleName() + " cannot hold " + ReadReport.shorten(value) + explanation,
                         place == null ? "" : place.currentName() + ": ");
+    }
+
+    private static final class NumberRule implements Rule {
+        @Override
+        public boolean holds(Object number, String text) {
+            return (ExactNumbers.holds(number, text) && !wasTime(number, text)) || isWord(text);
+        }
+
+        private static boolean wasTime(Object number, String text) {
+            return !(number instanceof Double || number instanceof Float) && ExactTimes.isWrittenAsSeconds(text);
+        }
+
+        @Override
+        public String explain(Object number, String text) {
+            return wasTime(number, text)
+                    ? ", because a time is written that way. Convert it with @JsonDeserialize"
+                    : "";
+        }
+    }
+
+    /**
+     * Jackson reads any number as the position of a constant.
+     *
+     * @param code the {@code @JsonValue} of the enum, if it has one
+     */
+    private record OrdinalRule(@Nullable AnnotatedMember code) implements Rule {
+        @Override
+        @SuppressWarnings("EnumOrdinal")
+        public boolean holds(Object constant, String text) {
+            return text.isEmpty()
+                    || !Character.isDigit(text.charAt(0))
+                    || !text.equals(String.valueOf(((Enum<?>) constant).ordinal()))
+                    || (code != null && text.equals(String.valueOf(code.getValue(constant))));
+        }
+
+        @Override
+        public String explain(Object constant, String text) {
+            return ", because the number need not be the position of a constant. Convert it with a @JsonCreator";
+        }
     }
 
     private final class CheckedScalar extends DelegatingDeserializer {
@@ -197,7 +259,14 @@ public final class LossDetector extends ValueDeserializerModifier {
             if (rule instanceof ExactTimes times) {
                 JsonFormat.Value format = findFormatOverrides(context, property, handledType());
                 return new CheckedScalar(
-                        _delegatee.createContextual(context, property), times.forField(format, context.getTimeZone()));
+                        _delegatee.createContextual(context, property),
+                        times.forField(handledType(), format, context.getTimeZone()));
+            }
+            if (rule instanceof OrdinalRule
+                    && findFormatOverrides(context, property, handledType())
+                            .getShape()
+                            .isNumeric()) {
+                return _delegatee.createContextual(context, property);
             }
             return super.createContextual(context, property);
         }
@@ -271,6 +340,33 @@ public final class LossDetector extends ValueDeserializerModifier {
                 }
             };
             return super.deserialize(checking, context);
+        }
+    }
+
+    /**
+     * For a class that is written as an array. Its surplus values have no names under which a state could keep them.
+     */
+    private static final class CheckedTuple extends DelegatingDeserializer {
+        private final int size;
+
+        CheckedTuple(ValueDeserializer<?> standard, int size) {
+            super(standard);
+            this.size = size;
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> standard) {
+            return new CheckedTuple(standard, size);
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context) {
+            TokenStreamContext array = json.hasToken(JsonToken.START_ARRAY) ? json.streamReadContext() : null;
+            Object value = super.deserialize(json, context);
+            if (array != null && array.getEntryCount() > size) {
+                report(handledType(), array.getEntryCount() + " values", "", json);
+            }
+            return value;
         }
     }
 
