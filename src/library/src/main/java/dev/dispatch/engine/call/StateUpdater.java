@@ -93,7 +93,7 @@ final class StateUpdater<S> {
             throw new IllegalArgumentException(
                     "The state has no schedule: " + CauseChain.of(e).message(), e);
         }
-        byte[] written = kind.write(edited.state(), edited);
+        byte[] written = encoder.encode(worker.name(), edited.state(), edited);
         return replace(worker, commands.forUpdate(worker, commands.deadline(worker), edited.state(), written));
     }
 

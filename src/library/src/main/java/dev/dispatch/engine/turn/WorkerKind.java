@@ -9,6 +9,7 @@ import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.state.StateCodec.Decoded;
+import dev.dispatch.engine.state.UnplacedFieldsException;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.observation.TracePropagator;
 import dev.dispatch.grid.roster.WorkerName;
@@ -283,9 +284,28 @@ public record WorkerKind<S>(
         }
     }
 
-    /** Writes a state. Throws an {@link IllegalArgumentException} if it exceeds {@code max-state}. */
-    public byte[] write(S state, Decoded<S> before) {
-        return requireAllowedSize("state", codec.write(state, before));
+    /**
+     * Writes the next state of a worker. Throws an {@link IllegalArgumentException} if it exceeds {@code max-state}.
+     *
+     * @throws UnplacedFieldsException if the state would lose a field that another instance may know
+     */
+    public byte[] write(String workerName, S state, Decoded<S> before) {
+        try {
+            return requireAllowedSize("state", codec.write(state, before));
+        } catch (UnplacedFieldsException e) {
+            if (codec.otherVersions().arePresent()) {
+                throw e;
+            }
+            // No version knows a removed field, so a wait would never end. Each loss is logged, without a rate limit
+            byte[] json = requireAllowedSize("state", e.jsonWithoutFields());
+            log.warn(
+                    "The state of {} ({}) loses {}, which no running version knows, and which has no certain place in the new state."
+                            + " Name a removed field in @JsonIgnoreProperties",
+                    workerName,
+                    name,
+                    e.fields());
+            return json;
+        }
     }
 
     public byte[] write(S state) {
