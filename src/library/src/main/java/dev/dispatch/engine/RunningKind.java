@@ -152,6 +152,7 @@ public final class RunningKind {
                 metrics,
                 errors,
                 store.map(WorkerStore::keys).orElse(null),
+                store.map(present -> present.reader().outboxLookups()).orElse(null),
                 this::onEvents);
         kind.observer().stackTraces().shareIn(hazelcast.getMap(STACK_TRACE_MAP));
         this.merges = store.isPresent()

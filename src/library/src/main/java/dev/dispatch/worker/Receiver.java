@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A worker handles one message or one scheduled turn at a time. The one that has been due for longer goes first. A
  * failing message blocks no turn, and a failing turn blocks no message until the worker gives up.
  *
+ * <p>The turn of {@link Schedule#at} follows all messages that were committed by its time, even if they arrive later.
+ *
  * <p>After a message, the next scheduled turn keeps its time, id and backoff, unless the schedule has changed or
  * {@link Turn#next} was called. So with {@link Schedule#once}, a message causes no turn. For an idle timeout, use
  * {@link Turn#next}, because {@code Schedule.at(now().plus(…))} does not count as another schedule.

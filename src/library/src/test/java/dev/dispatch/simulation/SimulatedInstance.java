@@ -122,6 +122,7 @@ final class SimulatedInstance {
                 thread -> spawn(world.random.nextInt(3), thread),
                 world::handle,
                 store,
+                store,
                 (name, roster, events) -> kindClient.onEvents(roster, events));
         stepping = new SimulatedThread(
                 time, this::after, () -> Math.max(TurnInternals.step(loop), permit().isGranted() ? 0 : POLL_MILLIS));

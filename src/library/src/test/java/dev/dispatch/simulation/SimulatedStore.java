@@ -1,5 +1,7 @@
 package dev.dispatch.simulation;
 
+import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
@@ -44,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What only an instance with a store has: the real commit loop, relay, gate and member list, connected to the models.
  */
-final class SimulatedStore implements LocalMember, Committer, PermitSource, StoredKeys {
+final class SimulatedStore implements LocalMember, Committer, PermitSource, StoredKeys, StoredOutbox {
 
     private static final long FLUSH_MILLIS = 15_000;
 
@@ -276,6 +278,16 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
             throw new StoreException(outage, false);
         }
         return connection.read(rows -> rows.mail.hasKey(name, key, now));
+    }
+
+    @Override
+    public CompletableFuture<Long> oldestRowAt(String kind, String name) {
+        return CompletableFuture.supplyAsync(
+                () -> connection.read(rows -> rows.outbox.values().stream()
+                        .filter(row -> row.name().equals(name) && row.operation() != OutboxRow.Operation.ENLIST)
+                        .mapToLong(OutboxRow::createdAt)
+                        .reduce(Long.MAX_VALUE, Math::min)),
+                query -> instance.spawn(0, query));
     }
 
     @Override

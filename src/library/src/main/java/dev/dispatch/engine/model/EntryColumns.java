@@ -181,15 +181,22 @@ final class EntryColumns extends WorkerColumns {
                 : Roster.NEVER;
     }
 
-    /** When the scheduled turn or the first message is due, regardless of holds and pauses. */
+    /** When the scheduled turn or the first message is due, regardless of pauses and of the holds that apply to both. */
     long turnOrMessageAt(int slot) {
         Envelope message = firstMessage(slot);
-        return message == null ? nextTurnAt[slot] : Math.min(message.dueAt(), scheduledAt(slot, message));
+        return message == null ? turnAt(slot) : Math.min(message.dueAt(), scheduledAt(slot, message));
     }
 
     /** When the scheduled turn of a worker with this first message is due. */
     long scheduledAt(int slot, Envelope message) {
-        return message.status() == Envelope.Status.CREATING ? Roster.NEVER : nextTurnAt[slot];
+        return message.status() == Envelope.Status.CREATING ? Roster.NEVER : turnAt(slot);
+    }
+
+    private long turnAt(int slot) {
+        WorkerEntry entry = entryIfUnpacked(slot);
+        return entry == null || entry.holds().turn() == 0
+                ? nextTurnAt[slot]
+                : Math.max(nextTurnAt[slot], entry.holds().turn());
     }
 
     @Nullable

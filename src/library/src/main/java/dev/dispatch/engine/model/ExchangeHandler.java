@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.engine.model.schedule.Cutoff;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.memory.DeadlineIndex;
 import dev.dispatch.engine.model.memory.UnsavedMail;
@@ -326,7 +327,8 @@ final class ExchangeHandler {
 
     /**
      * Chooses what a due worker does next: its scheduled turn or its first message, whichever has been due for longer,
-     * so that neither starves. Returns null for the scheduled turn.
+     * so that neither starves. A {@link Cutoff} also follows the messages that were sent in time, but have arrived
+     * later. Returns null for the scheduled turn.
      */
     private @Nullable Envelope nextMessage(int slot, Request request, long now) {
         Envelope message = workers.firstMessage(slot);
@@ -337,7 +339,14 @@ final class ExchangeHandler {
             return message.dueAt() <= now ? message : null;
         }
         long turnAt = workers.scheduledAt(slot, message);
-        return turnAt < message.dueAt() || (turnAt <= now && mustWait(message, request)) ? null : message;
+        boolean isTurnFirst = turnAt < message.dueAt() || (turnAt <= now && mustWait(message, request));
+        return isTurnFirst && !(message.dueAt() <= now && hasMessageBeforeCutoff(slot)) ? null : message;
+    }
+
+    private boolean hasMessageBeforeCutoff(int slot) {
+        return Cutoff.isNextTurnOf(workers.asStored(slot))
+                && workers.mailboxes.of(workers.name[slot]).stream()
+                        .anyMatch(each -> each.message().sentAt() <= workers.nextTurnAt[slot]);
     }
 
     /** Whether a message waits for the store. Only its own arrival counts, so later sends do not delay it. */

@@ -91,7 +91,7 @@ public final class MailOperations {
             return false;
         }
         mailboxes.remove(envelope);
-        changes.mailChanged(mail.append(message, initial, now, now));
+        changes.mailChanged(mail.append(message, initial, now));
         return true;
     }
 

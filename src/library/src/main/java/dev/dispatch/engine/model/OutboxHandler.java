@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.engine.model.schedule.Cutoff;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -53,6 +54,7 @@ public final class OutboxHandler {
         boolean isApplied = wasApplied || change.getAsBoolean();
         if (isApplied && !wasApplied) {
             log.addReceipt(row);
+            withdrawCutoff(row);
         }
         boolean holds = isApplied ? isFollowed : holdsWhileWaiting;
         // A repeat sets no hold, because a save may delete the later rows before they can release the worker again
@@ -60,6 +62,18 @@ public final class OutboxHandler {
             hold(row.name(), holds ? now + TIMEOUT_MILLIS : 0);
         }
         return isApplied;
+    }
+
+    /** The turn loop looks for rows before a {@link Cutoff} begins, but a save may delete this row before that. */
+    private void withdrawCutoff(OutboxReceipt row) {
+        int slot = workers.find(row.name());
+        WorkerEntry entry = slot == NameIndex.ABSENT ? null : workers.entryIfUnpacked(slot);
+        if (entry != null
+                && !entry.isReceiving()
+                && row.createdAt() <= workers.nextTurnAt[slot]
+                && Cutoff.isNextTurnOf(workers.asStored(slot))) {
+            turnLoop.withdraw(entry.attempt());
+        }
     }
 
     /**

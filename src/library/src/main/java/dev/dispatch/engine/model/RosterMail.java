@@ -121,11 +121,6 @@ public final class RosterMail {
      * @param limit a mailbox with this many messages is full
      */
     public SendResult send(Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now) {
-        return send(message, initial, key, limit, now, now);
-    }
-
-    private SendResult send(
-            Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long dueAt, long now) {
         if (mailboxes.contains(message.id())) {
             // A restored database repeats rows of the outbox, and the store has only one row for each id
             return SendResult.ACCEPTED;
@@ -140,7 +135,7 @@ public final class RosterMail {
             }
             boolean awaitsCheck =
                     key.result() == KeyCheck.Result.FAILED && workers.find(message.name()) == NameIndex.ABSENT;
-            changes.messageArrived(append(message, awaitsCheck ? null : initial, dueAt, now));
+            changes.messageArrived(append(message, awaitsCheck ? null : initial, now));
             if (awaitsCheck) {
                 turnLoop.askForExchange();
             }
@@ -156,13 +151,7 @@ public final class RosterMail {
      * worker, the message becomes a dead letter. Returns false if the mailbox is full.
      */
     public boolean forward(Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now) {
-        return forward(message, initial, key, limit, now, now);
-    }
-
-    /** Forwards a message that counts as due since an earlier time, and so goes before a later turn. */
-    public boolean forward(
-            Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long dueAt, long now) {
-        SendResult result = send(message, initial, key, limit, dueAt, now);
+        SendResult result = send(message, initial, key, limit, now);
         if (result == SendResult.NO_WORKER) {
             giveUp(message, "There is no such worker", key, now);
         }
@@ -177,11 +166,11 @@ public final class RosterMail {
     }
 
     /** If the worker is absent and {@code initial} is null, the message waits for {@link #passOn}. */
-    Envelope append(Message message, @Nullable NewWorker initial, long dueAt, long now) {
+    Envelope append(Message message, @Nullable NewWorker initial, long now) {
         boolean creates = initial != null ? create(initial, now) : workers.find(message.name()) == NameIndex.ABSENT;
         Envelope.Status status =
                 creates && mailboxes.first(message.name()) == null ? Envelope.Status.CREATING : Envelope.Status.WAITING;
-        Envelope envelope = new Envelope(message, mailboxes.lastPosition() + 1, status, dueAt);
+        Envelope envelope = new Envelope(message, mailboxes.lastPosition() + 1, status, now);
         mailboxes.add(envelope);
         refresh(message.name());
         return envelope;

@@ -390,7 +390,7 @@ final class WorkerLifecycle {
     private void postpone(int slot, WorkerEntry entry, Deadline next) {
         abandon(slot, entry);
         if (next.schedule() == entry.schedule()) {
-            hold(slot, workers.entry(slot), entry.holds().forRestart(next.at()));
+            hold(slot, workers.entry(slot), entry.holds().forTurn(next.at()));
         } else if (!entry.runs().addsTurn()) { // a call of run keeps the turn due
             reschedule(slot, workers.entry(slot), next);
         }

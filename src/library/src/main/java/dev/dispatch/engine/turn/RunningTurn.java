@@ -64,6 +64,10 @@ final class RunningTurn<S> implements Turn {
     @Nullable
     Pipeline pipeline;
 
+    /** Null unless the attempt must follow the outbox. Set before it is submitted. */
+    @Nullable
+    OutboxCheck outboxCheck;
+
     private final WorkerKind<S> kind;
     private final int rosterKey;
     private final WorkerSnapshot worker;
@@ -137,7 +141,10 @@ final class RunningTurn<S> implements Turn {
         }
         first.latest = this;
         CurrentTurn.enter(this);
-        if (kind.isUnknownJob(name())) {
+        if (outboxCheck != null && outboxCheck.mustWait()) {
+            long retryAt = outboxCheck.retryAt(clock.millis());
+            end(new Ending(Outcome.POSTPONED, entry, retryAt, "The outbox has earlier rows"), null, null);
+        } else if (kind.isUnknownJob(name())) {
             callWorker(null); // only postpones the turn, which is not worth a trace
         } else {
             kind.observer().observe(this); // wraps callWorker in a trace and a logging context

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import java.util.ArrayDeque;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.turn.limits.RateLimit;
 import dev.dispatch.engine.turn.pool.PoolLimit;
@@ -72,6 +73,10 @@ final class TurnExecutor {
     private final ThreadCleaner cleaner = new ThreadCleaner();
 
     private final List<HeldTurns> held = new ArrayList<>();
+
+    /** Turns that wait for their {@link OutboxCheck}. The store answers in about this order. */
+    private final Queue<RunningTurn<?>> unchecked = new ArrayDeque<>();
+
     private final Queue<RunningTurn<?>> queued = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queuedCount = new AtomicInteger();
     private final Queue<RunningTurn<?>> ended = new ConcurrentLinkedQueue<>();
@@ -122,6 +127,22 @@ final class TurnExecutor {
     // The way of a turn
 
     void submit(List<? extends RunningTurn<?>> turns) {
+        List<RunningTurn<?>> ready = new ArrayList<>(turns.size());
+        turns.forEach(turn -> (isChecked(turn) ? ready : unchecked).add(turn));
+        admit(ready);
+    }
+
+    private static boolean isChecked(RunningTurn<?> turn) {
+        return turn.outboxCheck == null || turn.outboxCheck.isOver();
+    }
+
+    private void admitChecked() {
+        while (!unchecked.isEmpty() && isChecked(unchecked.element())) {
+            admit(List.of(unchecked.remove()));
+        }
+    }
+
+    private void admit(List<? extends RunningTurn<?>> turns) {
         if (rate == null) {
             enqueue(turns);
         } else {
@@ -157,7 +178,8 @@ final class TurnExecutor {
      */
     long startWaiting(long now) {
         submitSaved();
-        long untilSaved = held.isEmpty() ? Long.MAX_VALUE : SAVE_POLL_MILLIS;
+        admitChecked();
+        long untilSaved = held.isEmpty() && unchecked.isEmpty() ? Long.MAX_VALUE : SAVE_POLL_MILLIS;
         if (rate != null) {
             enqueue(rate.release());
         }

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.ReplicatingClient;
@@ -141,6 +142,7 @@ public final class TurnLoop<S> {
     private final ReplicatingClient client;
     private final @Nullable Committer committer;
     private final @Nullable StoredKeys keys;
+    private final @Nullable StoredOutbox outbox;
     private final InstantSource clock;
     private final KindMetrics metrics;
     private final ErrorHandler errors;
@@ -188,6 +190,7 @@ public final class TurnLoop<S> {
      * @param pools a gate for each connection pool of the application
      * @param rate null if the kind has none
      * @param keys null without a store
+     * @param outbox null without a store
      */
     public TurnLoop(
             WorkerKind<S> kind,
@@ -200,11 +203,13 @@ public final class TurnLoop<S> {
             KindMetrics metrics,
             ErrorHandler errors,
             @Nullable StoredKeys keys,
+            @Nullable StoredOutbox outbox,
             RosterEventListener listener) {
         this.kind = kind;
         this.client = client;
         this.committer = committer;
         this.keys = keys;
+        this.outbox = outbox;
         this.clock = clock;
         this.metrics = metrics;
         this.errors = errors;
@@ -382,6 +387,9 @@ public final class TurnLoop<S> {
                     kind, link.key, worker, link.attempts.withdrawn, isKeyStored, clock, client.nanoTime(), null);
             turn.hasSkippedBacklog =
                     exchange.request() != null && exchange.request().skipsBacklog();
+            if (outbox != null && committer != null) {
+                turn.outboxCheck = OutboxCheck.begin(kind, worker, outbox, committer);
+            }
             List<Envelope> further = answer.pipelines().get(worker.name());
             if (further != null) {
                 turn.pipeline = createPipeline(link, exchange.firstToken(), further);

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyInt;
@@ -104,6 +105,9 @@ final class LoopFixture {
     @Nullable
     StoredKeys keys;
 
+    @Nullable
+    StoredOutbox outbox;
+
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private @Nullable TurnLoop<String> loop;
 
@@ -175,6 +179,7 @@ final class LoopFixture {
                     throw new AssertionError(error);
                 },
                 keys,
+                outbox,
                 (kind, key, latest) -> events.add(latest));
         loop = started;
         started.simulate(() -> isWoken.set(true));

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
@@ -33,11 +34,12 @@ public final class TurnInternals {
             Executor threads,
             ErrorHandler errors,
             @Nullable StoredKeys keys,
+            @Nullable StoredOutbox outbox,
             RosterEventListener listener) {
         KindMetrics metrics =
                 new KindMetrics(Meters.NONE, kind.name(), kind.isRecurring(), kind.receives(), () -> RosterCount.NONE);
         return new TurnLoop<>(
-                kind, client, committer, clock, threads, List.of(), null, metrics, errors, keys, listener);
+                kind, client, committer, clock, threads, List.of(), null, metrics, errors, keys, outbox, listener);
     }
 
     /** Starts a loop without its thread. The caller runs each {@link #step}. */

@@ -129,6 +129,7 @@ class TurnLoopTests {
                 metrics,
                 mock(),
                 null,
+                null,
                 (kind, roster, events) -> {});
         loop.takeTurns();
         return loop;

@@ -50,7 +50,7 @@ final class RowCodec {
     static boolean isPackable(WorkerEntry entry) {
         return entry.attempt() == null
                 && entry.failure() == null
-                && entry.heldUntil() == 0
+                && entry.holds().equals(TurnHolds.NONE)
                 && entry.runs().equals(ManualRuns.NONE)
                 && entry.crashes() == 0
                 && !entry.paused()

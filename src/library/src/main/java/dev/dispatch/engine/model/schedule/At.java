@@ -8,7 +8,7 @@ import java.time.ZoneOffset;
 
 /** A single turn at a given instant. */
 public final class At extends Timing {
-    private static final int TYPE = 3;
+    static final int TYPE = 3;
     private static final Instant EARLIEST = Instant.EPOCH.minus(FOREVER);
     private static final Instant LATEST = Instant.EPOCH.plus(FOREVER);
 

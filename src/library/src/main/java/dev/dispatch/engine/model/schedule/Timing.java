@@ -31,9 +31,17 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
     }
 
     /** Whether the schedule with this fingerprint is {@code every} or {@code cron}, or may be because it is unknown. */
-    public static boolean mayBePeriodic(long fingerprint) {
-        long type = fingerprint & ((1 << TYPE_BITS) - 1);
+    static boolean mayBePeriodic(long fingerprint) {
+        long type = typeOf(fingerprint);
         return fingerprint == Deadline.UNKNOWN || type == Every.TYPE || type == Cron.TYPE;
+    }
+
+    static boolean isAt(long fingerprint) {
+        return typeOf(fingerprint) == At.TYPE;
+    }
+
+    private static long typeOf(long fingerprint) {
+        return fingerprint & ((1 << TYPE_BITS) - 1);
     }
 
     /** Rounds a time up to epoch milliseconds, so that no turn is due before it. */

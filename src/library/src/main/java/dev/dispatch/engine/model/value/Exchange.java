@@ -223,7 +223,7 @@ public record Exchange(
          */
         default void needsSave() {}
 
-        /** The attempt with this token must not begin any more, because its worker was paused or terminated. */
+        /** The attempt with this token must not begin any more, for example because its worker was paused. */
         void withdrawn(long token);
 
         /** Whether the answer to this exchange may have {@link Answer#pipelines}. */

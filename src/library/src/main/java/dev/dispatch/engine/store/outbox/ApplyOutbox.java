@@ -15,7 +15,6 @@ import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow.Operation;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.WorkerSelection;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -137,20 +136,12 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
         Message message = Objects.requireNonNull(row.message());
         NewWorker initial = row.worker().state().length == 0 ? null : row.worker();
         int room = change.verdict() == Verdict.READY ? limit : 0;
-        if (mail.forward(message, initial, change.key(), room, dueAt(roster, message), now)) {
+        if (mail.forward(message, initial, change.key(), room, now)) {
             return true;
         }
         if (row.isTerminated() && !mail.dropRepeat(message, null, change.key(), now)) {
             mail.giveUp(message, RosterMail.TERMINATED, change.key(), now);
         }
         return row.isTerminated();
-    }
-
-    /** A message goes before a turn that is due at the same time. */
-    private long dueAt(WorkerRoster roster, Message message) {
-        WorkerSnapshot worker = roster.findAsStored(message.name());
-        return worker != null && OutboxHolds.goesBeforeOverdueTurn(worker, message.sentAt(), now)
-                ? worker.nextTurnAt()
-                : now;
     }
 }

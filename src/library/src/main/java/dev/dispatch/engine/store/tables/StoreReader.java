@@ -1,5 +1,7 @@
 package dev.dispatch.engine.store.tables;
 
+import dev.dispatch.engine.store.outbox.table.OutboxLookups;
+import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.store.outbox.table.DeadRowScanner;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
 import dev.dispatch.engine.store.outbox.table.OutboxTable.Backlog;
@@ -95,6 +97,11 @@ public final class StoreReader {
      */
     public DeadRowScanner deadRowScanner() {
         return new DeadRowScanner(database, lookups::execute, System::nanoTime);
+    }
+
+    /** It shares the thread and the connection of single ends, whose queries are as short. */
+    public StoredOutbox outboxLookups() {
+        return new OutboxLookups(pooled, endLookups::execute);
     }
 
     /** The address of the store's connections. Fails as {@link #findEnded} does. */

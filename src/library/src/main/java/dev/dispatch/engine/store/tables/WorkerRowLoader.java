@@ -1,11 +1,11 @@
 package dev.dispatch.engine.store.tables;
 
+import java.util.Set;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.engine.store.outbox.OutboxHolds;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
@@ -49,7 +49,7 @@ final class WorkerRowLoader {
 
     /** Loads the living workers, and those that ended within the last hour; see {@link FencedTable#fill}. */
     void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver) {
-        OutboxHolds holds = new OutboxTable(database).holds(empty.keySet(), now);
+        Map<RosterId, Set<String>> changed = new OutboxTable(database).changedNames(empty.keySet());
         Function<RosterId, WorkerRoster> rosters = id -> Objects.requireNonNull(empty.get(id));
         RosterPages.MESSAGES.<Envelope>read(
                 database,
@@ -67,7 +67,7 @@ final class WorkerRowLoader {
                 complete -> {
                     Map<RosterId, WorkerRoster> filled = new TreeMap<>();
                     complete.forEach(id -> filled.put(id, rosters.apply(id)));
-                    filled.forEach((id, roster) -> holds.applyTo(id, roster, now));
+                    filled.forEach((id, roster) -> changed.getOrDefault(id, Set.of()).forEach(roster.outbox()::holdAfterLoad));
                     receiver.accept(filled);
                 });
     }

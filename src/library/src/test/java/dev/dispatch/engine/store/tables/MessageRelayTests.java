@@ -1,5 +1,8 @@
 package dev.dispatch.engine.store.tables;
 
+import java.util.concurrent.CompletableFuture;
+import dev.dispatch.engine.store.outbox.table.OutboxLookups;
+import dev.dispatch.engine.model.schedule.Cutoff;
 import static dev.dispatch.engine.store.tables.OpenStores.SITES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
@@ -95,10 +98,7 @@ class MessageRelayTests {
     private RelayedRoster withDeadlines() {
         RelayedRoster site = new RelayedRoster(table, 100);
         Timing at = At.of(Instant.ofEpochMilli(5_000));
-        enlistAndSend(site, "in time", at, 5_000, 4_999);
-        enlistAndSend(site, "just in time", at, 5_000, 5_000);
-        enlistAndSend(site, "too late", at, 5_000, 5_001);
-        enlistAndSend(site, "not due", at, 10_001, 4_000);
+        enlistAndSend(site, "at", at, 5_000, 4_999);
         enlistAndSend(site, "first turn", at, 1_000, 999);
         enlistAndSend(site, "first turn, rounded up", at, 1_001, 1_000);
         enlistAndSend(site, "every", Every.of(Duration.ofSeconds(5)), 5_000, 4_000);
@@ -119,26 +119,33 @@ class MessageRelayTests {
     }
 
     @Test
-    void messageThatWasSentInTimeGoesBeforeAMissedDeadline() {
-        RelayedRoster site = withDeadlines();
-
-        site.step();
-
-        assertThat(site.roster.living())
-                .hasSize(8)
-                .filteredOn(worker -> site.roster
-                                .mailOperations()
-                                .mailbox(worker.name())
-                                .iterator()
-                                .next()
-                                .dueAt()
-                        < 10_000)
+    void onlyATimeThatWasSetInAdvanceForOneTurnIsACutoff() {
+        assertThat(withDeadlines().roster.living())
+                .filteredOn(Cutoff::isNextTurnOf)
                 .map(WorkerSnapshot::name)
-                .containsExactlyInAnyOrder("in time", "just in time");
+                .containsExactly("at");
     }
 
     @Test
-    void loadHoldsTheWorkersWhoseMessagesGoFirstAndThoseWithOtherRows() {
+    void lookupFindsTheOldestRowOfEachWorkerBehindABacklog() {
+        RelayedRoster site = new RelayedRoster(table, 100);
+        site.send(SITES, "Ada", 1_200);
+        site.send(new RosterId("others", 0), "Bob", 1);
+        site.add(OutboxRow.Operation.ENLIST, "Bob");
+        site.add(OutboxRow.Operation.TERMINATE, "Eve");
+        List<Runnable> queries = new ArrayList<>();
+        OutboxLookups lookups = new OutboxLookups(table.database(), queries::add);
+
+        List<CompletableFuture<Long>> answers = Stream.of("Ada", "Bob", "Eve", "Zoe")
+                .map(name -> lookups.oldestRowAt(SITES.kind(), name))
+                .toList();
+        queries.forEach(Runnable::run);
+
+        assertThat(answers).map(answer -> answer.join() <= site.now).containsExactly(true, false, true, false);
+    }
+
+    @Test
+    void loadHoldsTheWorkersWithOtherRowsThanMessages() {
         RelayedRoster site = withDeadlines();
         site.add(OutboxRow.Operation.RUN, "every");
         WorkerRoster loaded = WorkerRoster.stored(Mark.NONE, 2);
@@ -148,7 +155,7 @@ class MessageRelayTests {
         assertThat(loaded.living())
                 .filteredOn(worker -> WorkerEntry.of(worker).heldUntil() > site.now)
                 .map(WorkerSnapshot::name)
-                .containsExactlyInAnyOrder("in time", "just in time", "every");
+                .containsExactly("every");
     }
 
     @Test

@@ -3,7 +3,6 @@ package dev.dispatch.engine.store.tables;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.store.outbox.OutboxHolds;
 import dev.dispatch.engine.store.outbox.OutboxPage;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.PendingRow;
@@ -79,19 +78,12 @@ public abstract class SimulatedTable implements FencedTable {
     @Override
     public void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver) {
         List<PendingRow> outbox = read(rows -> rows.outbox(worker -> empty.containsKey(worker.roster())));
-        OutboxHolds holds = new OutboxHolds();
-        for (PendingRow row : outbox) {
-            if (row.message() == null) {
-                holds.addChange(row.roster(), row.receipt().name());
-            } else {
-                holds.addMessage(
-                        row.roster(), row.receipt().name(), row.receipt().createdAt());
-            }
-        }
         empty.forEach((id, roster) -> {
             read(rows -> rows.workersOf(id)).forEach(roster::restore);
             read(rows -> rows.mail.messagesOf(id)).forEach(roster.mail()::restore);
-            holds.applyTo(id, roster, now);
+            outbox.stream()
+                    .filter(row -> row.roster().equals(id) && row.message() == null)
+                    .forEach(row -> roster.outbox().holdAfterLoad(row.receipt().name()));
             receiver.accept(Map.of(id, roster));
         });
     }

@@ -1,7 +1,8 @@
 package dev.dispatch.engine.store.outbox.table;
 
+import java.util.HashSet;
+import java.util.HashMap;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.store.outbox.OutboxHolds;
 import dev.dispatch.engine.store.outbox.table.DeadRowScanner.LiveRows;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.RosterId;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.RowMapper;
@@ -37,13 +37,8 @@ public final class OutboxTable {
             (SELECT o.ctid FROM dispatch_outbox o WHERE o.id = r.id AND o.created_at = r.created_at AND o.name = r.name AND o.kind = r.kind) \
             FROM unnest(?::int8[], ?::int8[], ?::text[], ?::text[]) AS r (id, created_at, name, kind)))""";
 
-    /** Marks the rows of overdue workers, so that a backlog of other messages needs no memory. */
-    private static final String SELECT_HOLDS = """
-            SELECT o.id, o.kind, o.roster, o.name, o.operation, o.created_at, \
-            CASE WHEN o.operation = 'SEND' AND o.roster IN (%s) THEN \
-            (SELECT CASE WHEN w.next_turn_at BETWEEN o.created_at AND ? THEN 1 END FROM dispatch_workers w \
-            WHERE w.kind = o.kind AND w.roster = o.roster AND w.name = o.name) END AS is_overdue \
-            FROM dispatch_outbox o WHERE o.id > ? ORDER BY o.id""";
+    private static final String SELECT_CHANGES =
+            "SELECT id, kind, roster, name, operation FROM dispatch_outbox WHERE id > ? ORDER BY id";
 
     /**
      * The rows of one kind that wait in the outbox.
@@ -64,19 +59,14 @@ public final class OutboxTable {
                 queries.apply(live == null ? new OutboxIndex(database.dialect(), jdbc) : new BoundedIndex(jdbc, live)));
     }
 
-    /** The workers of these rosters that committed rows may hold. */
-    public OutboxHolds holds(Set<RosterId> rosters, long now) {
-        StringJoiner keys = new StringJoiner(", ").setEmptyValue("NULL");
-        rosters.stream().map(RosterId::key).distinct().forEach(key -> keys.add(key.toString()));
-        String select = SELECT_HOLDS.formatted(keys) + database.dialect().limit(NAMES_PER_QUERY);
-        OutboxHolds holds = new OutboxHolds();
+    /** The names in these rosters that have committed rows other than messages. */
+    public Map<RosterId, Set<String>> changedNames(Set<RosterId> rosters) {
+        String select = SELECT_CHANGES + database.dialect().limit(NAMES_PER_QUERY);
+        Map<RosterId, Set<String>> names = new HashMap<>();
         RowMapper<Long> collector = (row, index) -> {
             RosterId roster = new RosterId(row.getString("kind"), row.getInt("roster"));
-            boolean isMessage = row.getString("operation").equals(OutboxRow.Operation.SEND.name());
-            if (rosters.contains(roster) && !isMessage) {
-                holds.addChange(roster, row.getString("name"));
-            } else if (rosters.contains(roster) && row.getInt("is_overdue") == 1) {
-                holds.addMessage(roster, row.getString("name"), row.getLong("created_at"));
+            if (rosters.contains(roster) && !row.getString("operation").equals(OutboxRow.Operation.SEND.name())) {
+                names.computeIfAbsent(roster, id -> new HashSet<>()).add(row.getString("name"));
             }
             return row.getLong("id");
         };
@@ -84,9 +74,9 @@ public final class OutboxTable {
         do {
             long after = ids.get(ids.size() - 1);
             ids = database.queryByIndex(
-                    jdbc -> database.dialect().committedOnly(jdbc).query(select, collector, now, after));
+                    jdbc -> database.dialect().committedOnly(jdbc).query(select, collector, after));
         } while (ids.size() == NAMES_PER_QUERY);
-        return holds;
+        return names;
     }
 
     /** Counts the rows of all kinds, also of those that this instance lacks. Sorted by kind. */

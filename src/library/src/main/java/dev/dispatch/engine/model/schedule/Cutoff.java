@@ -1,0 +1,40 @@
+package dev.dispatch.engine.model.schedule;
+
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+
+/**
+ * Decides which turns are cutoffs. A cutoff follows all messages that were sent to its worker by its deadline. For
+ * example, a punctual payment must not lose against the turn that expires its order. Such a message can be in three
+ * places:
+ *
+ * <ul>
+ *   <li>In the mailbox. {@code ExchangeHandler} then hands out the messages first.
+ *   <li>In the outbox. {@code TurnLoop} looks there after it has got the turn, and postpones the turn if it finds a row.
+ *   <li>Between the two, if the relay moves it after the hand-out and before the lookup. {@code OutboxHandler} then
+ *       withdraws the turn.
+ * </ul>
+ *
+ * <p>Later messages do not count, so a flood cannot starve the turn.
+ */
+public final class Cutoff {
+
+    private Cutoff() {}
+
+    /**
+     * Whether the next scheduled turn of a worker is a cutoff, which means that its time was set in advance, and for
+     * this turn alone. A periodic turn is none, because a backlog in the outbox would delay each period.
+     */
+    public static boolean isNextTurnOf(WorkerSnapshot worker) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        if (entry.isFailing() || Timing.mayBePeriodic(entry.schedule())) {
+            return false;
+        }
+        boolean isPlannedAt = Timing.isAt(entry.schedule())
+                && entry.deadline(worker.nextTurnAt()).isPlanned();
+        // Each message raises the version, but leaves a time of Schedule.at as it is
+        long setAt = isPlannedAt ? worker.enlistedAt() : entry.version();
+        // A deadline is rounded up, so a turn that begins at once can be due a millisecond later
+        return setAt < worker.nextTurnAt() - 1;
+    }
+}

@@ -1,0 +1,55 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.model.mailbox.StoredOutbox;
+import dev.dispatch.engine.model.schedule.Cutoff;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out whether a {@link Cutoff} must wait, because the outbox has rows from before its deadline. Thread-safe. */
+final class OutboxCheck {
+    private static final long MIN_DELAY_MILLIS = 10;
+    private static final long MAX_DELAY_MILLIS = 1_000;
+
+    private final Committer committer;
+    private final long deadline;
+    private final boolean awaitsStore;
+    private final CompletableFuture<Long> oldestRowAt;
+
+    private OutboxCheck(WorkerKind<?> kind, WorkerSnapshot worker, StoredOutbox outbox, Committer committer) {
+        this.committer = committer;
+        this.deadline = worker.nextTurnAt();
+        this.awaitsStore = kind.settings().awaitStore();
+        this.oldestRowAt = committer.outage() == null
+                ? outbox.oldestRowAt(kind.name(), worker.name())
+                : CompletableFuture.failedFuture(new IllegalStateException("The store is away"));
+    }
+
+    /** Begins the check for a worker that was just handed out. Returns null if its attempt needs none. */
+    static @Nullable OutboxCheck begin(
+            WorkerKind<?> kind, WorkerSnapshot worker, StoredOutbox outbox, Committer committer) {
+        return kind.receives() && !WorkerEntry.of(worker).isReceiving() && Cutoff.isNextTurnOf(worker)
+                ? new OutboxCheck(kind, worker, outbox, committer)
+                : null;
+    }
+
+    /** Whether the store has answered, or is not worth waiting for. */
+    boolean isOver() {
+        if (!oldestRowAt.isDone() && committer.outage() != null) {
+            oldestRowAt.cancel(false);
+        }
+        return oldestRowAt.isDone();
+    }
+
+    /** The check must be over. Without an answer, only a kind that has opted out of {@code await-store} goes on. */
+    boolean mustWait() {
+        return oldestRowAt.isCompletedExceptionally() ? awaitsStore : oldestRowAt.join() <= deadline;
+    }
+
+    /** Backs off, because most rows are about to be deleted. A message that arrives ends the delay. */
+    long retryAt(long now) {
+        return now + Math.max(MIN_DELAY_MILLIS, Math.min(MAX_DELAY_MILLIS, now - deadline));
+    }
+}
