@@ -18,6 +18,7 @@ import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.deploy.NamingStrategyCheck;
 import dev.dispatch.engine.turn.deploy.ScheduleReview;
+import dev.dispatch.engine.turn.limits.HeapThrottle;
 import dev.dispatch.engine.turn.limits.RateLimit;
 import dev.dispatch.engine.turn.observation.KindMetrics;
 import dev.dispatch.grid.cluster.GridMember;
@@ -140,6 +141,7 @@ public final class RunningKind {
                 shared.clock(),
                 threads,
                 hasBean() ? shared.calls().gates() : List.of(),
+                HeapThrottle::freeHeap,
                 Double.isInfinite(rate)
                         ? null
                         : new RateLimit<>(

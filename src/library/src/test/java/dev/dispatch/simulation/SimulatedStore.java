@@ -1,10 +1,10 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.model.mailbox.StoredOutbox;
+import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.CommitLoop;

@@ -181,7 +181,9 @@ final class EntryColumns extends WorkerColumns {
                 : Roster.NEVER;
     }
 
-    /** When the scheduled turn or the first message is due, regardless of pauses and of the holds that apply to both. */
+    /**
+     * When the scheduled turn or the first message is due, regardless of pauses and of the holds that apply to both.
+     */
     long turnOrMessageAt(int slot) {
         Envelope message = firstMessage(slot);
         return message == null ? turnAt(slot) : Math.min(message.dueAt(), scheduledAt(slot, message));

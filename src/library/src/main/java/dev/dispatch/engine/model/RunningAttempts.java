@@ -146,9 +146,8 @@ final class RunningAttempts {
         }
     }
 
-    /** Ends the attempts that were running when their workers were last saved. Returns how many count as crashed. */
-    int finishLoad(LoadCause cause, long now) {
-        int crashed = 0;
+    /** Ends the attempts that were running when their workers were last saved. */
+    void finishLoad(LoadCause cause, long now) {
         for (int slot : workers.running()) {
             WorkerEntry entry = workers.entry(slot);
             if (cause == LoadCause.START || (entry.isReceiving() && workers.firstMessage(slot) == null)) {
@@ -157,10 +156,8 @@ final class RunningAttempts {
                 lifecycle.lose(slot, entry, now);
             } else {
                 crash(slot, entry, now);
-                crashed++;
             }
         }
-        return crashed;
     }
 
     private void crash(int slot, WorkerEntry entry, long now) {

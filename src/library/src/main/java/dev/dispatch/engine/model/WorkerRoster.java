@@ -98,13 +98,12 @@ public final class WorkerRoster extends Roster {
         return new WorkerRoster(new SaveLog(mark, load), new TurnLoopNotifier());
     }
 
-    /** Must follow the last worker and message of a load. Returns how many attempts a crash has ended. */
-    public int finishLoad(LoadCause cause, long now) {
+    /** Must follow the last worker and message of a load. */
+    public void finishLoad(LoadCause cause, long now) {
         mail.finishLoad(now);
-        int crashed = attempts.finishLoad(cause, now);
+        attempts.finishLoad(cause, now);
         changes.recordsUntil =
                 cause != LoadCause.START && !saveLog().storedMark().equals(Mark.NONE) ? NEVER : 0;
-        return crashed;
     }
 
     // Commands

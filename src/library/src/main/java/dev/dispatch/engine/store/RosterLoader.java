@@ -100,7 +100,6 @@ final class RosterLoader {
                 .forEach((id, mark) -> empty.put(id, WorkerRoster.stored(mark, nextLoadId())));
         Map<RosterId, WorkerRoster> unfinished = new HashMap<>(empty); // the others belong to their partition threads
         Map<RosterId, Long> bytes = new HashMap<>();
-        Map<String, Integer> crashedByKind = new TreeMap<>();
         try {
             table.fill(empty, clock.millis(), filled -> {
                 unfinished.forEach((id, roster) ->
@@ -113,32 +112,17 @@ final class RosterLoader {
                 if (!mayGoOn.getAsBoolean()) {
                     throw new CancellationException();
                 }
-                filled.forEach((id, roster) -> {
-                    int crashed = roster.finishLoad(crashes.loadCause(wasComplete), clock.millis());
-                    crashedByKind.merge(id.kind(), crashed, Integer::sum);
-                });
+                filled.values().forEach(roster -> roster.finishLoad(crashes.loadCause(wasComplete), clock.millis()));
                 receiver.accept(filled);
             });
         } catch (CancellationException e) {
             log.debug("Stopped loading", e);
         }
-        crashedByKind.forEach(RosterLoader::warnOfCrashedTurns);
     }
 
     /** Each process counts from its own random number, so two loads do not get the same id. */
     private long nextLoadId() {
         return instances.process().getLeastSignificantBits() + ++loads;
-    }
-
-    /** Together, the turns may have filled the heap. A lower limit cannot help a single turn. */
-    private static void warnOfCrashedTurns(String kind, int turns) {
-        if (turns > 1) {
-            log.warn(
-                    "{} turns of {} were running during a crash. If an instance ran out of memory, lower dispatch.workers.{}.limit",
-                    turns,
-                    kind,
-                    kind);
-        }
     }
 
     /** Notes that no roster of this instance is missing. */

@@ -1,11 +1,12 @@
 package dev.dispatch.engine.turn;
 
-import java.util.ArrayDeque;
 import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.turn.limits.HeapThrottle;
 import dev.dispatch.engine.turn.limits.RateLimit;
 import dev.dispatch.engine.turn.pool.PoolLimit;
 import dev.dispatch.engine.turn.pool.PoolTicket;
 import java.lang.reflect.Method;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -24,9 +25,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Runs the turns of one kind on other threads, within three limits: the number of threads, the {@linkplain PoolLimit
- * connection pools} and the {@linkplain RateLimit rate}. It tells the {@link TurnLoop} how many more turns fit, so that
- * the others stay in their rosters.
+ * Runs the turns of one kind on other threads, within four limits: the number of threads, the {@linkplain PoolLimit
+ * connection pools}, the {@linkplain HeapThrottle heap} and the {@linkplain RateLimit rate}. It tells the
+ * {@link TurnLoop} how many more turns fit, so that the others stay in their rosters.
  *
  * <p>Turns wait in one queue. Short turns share a few threads, because waking a thread costs more than such a turn.
  * While turns are queued, the number of threads grows up to the limit of the kind.
@@ -66,6 +67,7 @@ final class TurnExecutor {
     private final int maxThreads;
     private final Executor threads;
     private final PoolLimit pools;
+    private final HeapThrottle heap;
     private final @Nullable RateLimit<RunningTurn<?>> rate;
     private final RosterLinks links;
     private final LongSupplier nanoTime;
@@ -110,6 +112,7 @@ final class TurnExecutor {
             WorkerKind<?> kind,
             Executor threads,
             PoolLimit pools,
+            HeapThrottle heap,
             @Nullable RateLimit<RunningTurn<?>> rate,
             RosterLinks links,
             LongSupplier nanoTime,
@@ -118,6 +121,7 @@ final class TurnExecutor {
         this.maxThreads = kind.settings().limit();
         this.threads = threads;
         this.pools = pools;
+        this.heap = heap;
         this.rate = rate;
         this.links = links;
         this.nanoTime = nanoTime;
@@ -180,7 +184,8 @@ final class TurnExecutor {
         submitSaved();
         admitChecked();
         long untilSaved = held.isEmpty() && unchecked.isEmpty() ? Long.MAX_VALUE : SAVE_POLL_MILLIS;
-        if (rate != null) {
+        heap.adjust(busy.get() - starting.get(), now);
+        if (rate != null && busy.get() < heap.limit()) { // or the queue could become a burst
             enqueue(rate.release());
         }
         pools.adjust(links.turnCount(), now);
@@ -217,18 +222,18 @@ final class TurnExecutor {
         } else if (count * nanosPerTurn > MAX_WAIT_NANOS || isStalled) {
             startThreads(Math.min(Math.max(1, busy.get()), useful));
         }
-        return busy.get() < maxThreads && queuedCount.get() > starting.get();
+        return busy.get() < heap.limit() && queuedCount.get() > starting.get();
     }
 
     private void startThreads(int count) {
-        for (int i = 0; i < count && busy.get() < maxThreads; i++) {
+        for (int i = 0; i < count && busy.get() < heap.limit(); i++) {
             threads.execute(this::runQueued);
             busy.incrementAndGet(); // only now: the system may refuse another thread
             starting.incrementAndGet();
         }
     }
 
-    /** The work of one thread: it takes turns until the queue is empty. */
+    /** The work of one thread: it takes turns until the queue is empty, or the heap allows fewer threads. */
     private void runQueued() {
         starting.decrementAndGet();
         RunningTurn<?> turn = null;
@@ -236,7 +241,7 @@ final class TurnExecutor {
             turn = takeQueued();
             while (turn != null) {
                 RunningTurn<?> follower = run(turn, ticket);
-                turn = follower != null ? follower : takeQueued();
+                turn = follower != null || busy.get() > heap.limit() ? follower : takeQueued();
             }
         } finally {
             if (turn != null) {
@@ -354,6 +359,9 @@ final class TurnExecutor {
         String prefix = "dispatch.workers." + kind.name();
         if (wasAtLimit) {
             return "%d run at once; %s.limit can allow more".formatted(maxThreads, prefix);
+        }
+        if (heap.isNearlyFull() && busy.get() >= heap.limit()) {
+            return "%d run at once, and the heap is nearly full; -Xmx can allow more".formatted(busy.get());
         }
         if (rate != null && rate.isReached()) {
             return "they have reached their rate; %s.rate can allow more".formatted(prefix);

@@ -1,6 +1,5 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.ReplicatingClient;
@@ -8,14 +7,15 @@ import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.turn.limits.CallBudget;
 import dev.dispatch.engine.turn.limits.ExchangeRounds;
+import dev.dispatch.engine.turn.limits.HeapThrottle;
 import dev.dispatch.engine.turn.limits.Pipeline;
 import dev.dispatch.engine.turn.limits.RateLimit;
-import dev.dispatch.engine.turn.observation.CrashHint;
 import dev.dispatch.engine.turn.observation.GiveUpLog;
 import dev.dispatch.engine.turn.observation.KindMetrics;
 import dev.dispatch.engine.turn.observation.RosterEventListener;
@@ -39,6 +39,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -153,7 +154,6 @@ public final class TurnLoop<S> {
     private final ExchangeRounds rounds = new ExchangeRounds();
     private final CallBudget callBudget;
     private final GiveUpLog giveUps;
-    private final CrashHint crashHint;
 
     private Phase phase = Phase.NEW;
 
@@ -188,6 +188,7 @@ public final class TurnLoop<S> {
      *
      * @param committer null without a store
      * @param pools a gate for each connection pool of the application
+     * @param freeHeap in bytes
      * @param rate null if the kind has none
      * @param keys null without a store
      * @param outbox null without a store
@@ -199,6 +200,7 @@ public final class TurnLoop<S> {
             InstantSource clock,
             Executor threads,
             List<PoolGate> pools,
+            LongSupplier freeHeap,
             @Nullable RateLimit<RunningTurn<?>> rate,
             KindMetrics metrics,
             ErrorHandler errors,
@@ -219,14 +221,10 @@ public final class TurnLoop<S> {
         this.thread = new Loop("workers-" + kind.name(), () -> BatchScope.call(this::step), RECHECK_MILLIS, errors);
         this.links = new RosterLinks(client.rosters(), thread, errors);
         PoolLimit poolLimit = new PoolLimit(kind.name(), pools, kind.settings().limit(), clock);
-        this.executor = new TurnExecutor(kind, threads, poolLimit, rate, links, client.nanoTime(), thread::wake);
+        HeapThrottle heap = new HeapThrottle(kind.settings().limit(), freeHeap);
+        this.executor = new TurnExecutor(kind, threads, poolLimit, heap, rate, links, client.nanoTime(), thread::wake);
         this.callBudget = new CallBudget(kind.settings().rate());
         this.giveUps = new GiveUpLog(kind.name());
-        this.crashHint = new CrashHint(
-                kind.name(),
-                kind.settings().limit(),
-                kind.isRecurring(),
-                () -> links.turnCount() - links.requestedTurns());
     }
 
     // One step
@@ -363,7 +361,6 @@ public final class TurnLoop<S> {
         boolean takesTurns = !phase.isEnding() && !isKindPaused && link.isOwn();
         List<RunningTurn<S>> turns = takesTurns ? createTurns(link, exchange, answer) : List.of();
         link.completeExchange(exchange, answer, turns, clock.millis());
-        crashHint.onAnswer(answer, clock.millis());
         if (answer.recordedAt() != 0 && committer != null) {
             // The store must first know that these attempts begin: they are runs of jobs, or they follow a crash
             executor.submitAfterSave(turns, link.key, answer.recordedAt(), committer);

@@ -1,6 +1,5 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyInt;
@@ -16,6 +15,7 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RosterEvents;
@@ -173,6 +173,7 @@ final class LoopFixture {
                 () -> Instant.ofEpochMilli(now),
                 task -> threads.execute(task),
                 pools,
+                () -> Long.MAX_VALUE,
                 null,
                 metrics,
                 error -> {

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.turn.deploy.ScheduleReview;
 import dev.dispatch.engine.turn.observation.KindMetrics;
@@ -39,7 +39,19 @@ public final class TurnInternals {
         KindMetrics metrics =
                 new KindMetrics(Meters.NONE, kind.name(), kind.isRecurring(), kind.receives(), () -> RosterCount.NONE);
         return new TurnLoop<>(
-                kind, client, committer, clock, threads, List.of(), null, metrics, errors, keys, outbox, listener);
+                kind,
+                client,
+                committer,
+                clock,
+                threads,
+                List.of(),
+                () -> Long.MAX_VALUE,
+                null,
+                metrics,
+                errors,
+                keys,
+                outbox,
+                listener);
     }
 
     /** Starts a loop without its thread. The caller runs each {@link #step}. */

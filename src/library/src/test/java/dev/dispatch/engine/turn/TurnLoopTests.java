@@ -125,6 +125,7 @@ class TurnLoopTests {
                 () -> now,
                 threads,
                 gates,
+                () -> Long.MAX_VALUE,
                 rate,
                 metrics,
                 mock(),

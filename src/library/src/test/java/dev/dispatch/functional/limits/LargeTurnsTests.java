@@ -16,25 +16,23 @@ import java.lang.ref.Reference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
-/** A process with a heap of 512 MB, whose 1,000 turns each hold 2 MB for 4 s. */
+/** A process with a heap of 300 MB, whose 600 turns each hold 2 MB for 2 s. */
 @Nightly
 class LargeTurnsTests {
-    private static final int OUT_OF_MEMORY = 3;
-
     @Import(EngineInternals.EngineOnly.class)
     static class Application {
         @Bean
@@ -44,7 +42,7 @@ class LargeTurnsTests {
                 public String turn(String state, Turn turn) {
                     byte[] document = new byte[2 << 20];
                     try {
-                        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(4)); // the work of the turn
+                        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(2)); // the work of the turn
                     } finally {
                         Reference.reachabilityFence(document);
                     }
@@ -61,7 +59,7 @@ class LargeTurnsTests {
 
         @Bean
         ApplicationRunner runner(Workers<String> exports) {
-            return arguments -> exports.enlist(IntStream.range(0, 1_000)
+            return arguments -> exports.enlist(IntStream.range(0, 600)
                     .boxed()
                     .collect(Collectors.toMap(number -> "Export " + number, number -> "")));
         }
@@ -82,30 +80,14 @@ class LargeTurnsTests {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
 
-    @Test
-    void startsAfterACrashNameTheRunningTurnsAndTheLimit() throws IOException, InterruptedException {
-        assertThat(run(OUT_OF_MEMORY)).doesNotContain("dispatch.workers.exports.limit");
-
-        assertThat(run(OUT_OF_MEMORY))
-                .containsOnlyOnce("After a crash or a kill, 256 turns of exports begin at once."
-                        + " If an instance ran out of memory, lower dispatch.workers.exports.limit");
-        assertThat(run(OUT_OF_MEMORY))
-                .containsPattern(
-                        "2\\d\\d turns of exports were running during a crash.*dispatch.workers.exports.limit");
-    }
-
-    /** Sizing allows (0.75 × 512 − 48) / 2 = 168 such turns, but G1 takes 3 MB for each of these arrays. */
-    @Test
-    void turnsFitWithALowerLimit() throws IOException, InterruptedException {
-        assertThat(run(0, "--dispatch.workers.exports.limit=112")).doesNotContain("ran out of memory");
-    }
-
-    private String run(int status, String... more) throws IOException, InterruptedException {
+    @ParameterizedTest
+    @ValueSource(strings = {"-XX:+UseG1GC", "-XX:+UseSerialGC"})
+    void backlogFinishesAlthoughTheLimitOfTurnsDoesNotFit(String collector) throws IOException, InterruptedException {
         Path log = Files.createTempFile(folder, "output", ".log");
-        List<String> command = new ArrayList<>(List.of(
+        List<String> command = List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx512m",
-                "-XX:+UseG1GC",
+                "-Xmx300m",
+                collector,
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-cp",
@@ -115,8 +97,7 @@ class LargeTurnsTests {
                 "--dispatch.cluster.port=" + port,
                 "--logging.level.dev.dispatch=info",
                 "--dispatch.store.type=sqlite",
-                "--dispatch.store.file=" + folder.resolve("workers.db")));
-        command.addAll(List.of(more));
+                "--dispatch.store.file=" + folder.resolve("workers.db"));
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
@@ -126,7 +107,6 @@ class LargeTurnsTests {
         } finally {
             process.destroyForcibly();
         }
-        assertThat(process.exitValue()).as("%s", log).isEqualTo(status);
-        return Files.readString(log);
+        assertThat(process.exitValue()).as("%s", log).isZero();
     }
 }

@@ -5,9 +5,9 @@ import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.testing.Slow;
 import dev.dispatch.fixtures.CounterApplication;
 import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
@@ -65,8 +65,10 @@ class DeadlineTests {
     @ParameterizedTest
     @CsvSource({"1, 10000, 1", "2, 3000, 1", "1, 3, 100"})
     void ordersThatOneTransactionPaysJustInTimeDoNotExpire(int instances, int count, int installments) {
-        ApplicationContext instance =
-                IntStream.range(0, instances).mapToObj(number -> start()).toList().get(0);
+        ApplicationContext instance = IntStream.range(0, instances)
+                .mapToObj(number -> start())
+                .toList()
+                .get(0);
         Workers<Order> orders = workers(instance, "orders");
         List<String> names =
                 IntStream.range(0, count).mapToObj(number -> "Order " + number).toList();

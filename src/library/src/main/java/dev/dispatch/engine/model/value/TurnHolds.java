@@ -39,7 +39,8 @@ public record TurnHolds(long update, long outbox, long restart, long turn) {
     }
 
     public TurnHolds shifted(long millis) {
-        return new TurnHolds(shifted(update, millis), shifted(outbox, millis), shifted(restart, millis), shifted(turn, millis));
+        return new TurnHolds(
+                shifted(update, millis), shifted(outbox, millis), shifted(restart, millis), shifted(turn, millis));
     }
 
     private static long shifted(long until, long millis) {

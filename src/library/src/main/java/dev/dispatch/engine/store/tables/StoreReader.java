@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.engine.store.outbox.table.OutboxLookups;
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.store.outbox.table.DeadRowScanner;
+import dev.dispatch.engine.store.outbox.table.OutboxLookups;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
 import dev.dispatch.engine.store.outbox.table.OutboxTable.Backlog;
 import dev.dispatch.grid.roster.Roster;

@@ -1,6 +1,5 @@
 package dev.dispatch.engine.store.tables;
 
-import java.util.Set;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.value.Mark;
@@ -15,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -67,7 +67,8 @@ final class WorkerRowLoader {
                 complete -> {
                     Map<RosterId, WorkerRoster> filled = new TreeMap<>();
                     complete.forEach(id -> filled.put(id, rosters.apply(id)));
-                    filled.forEach((id, roster) -> changed.getOrDefault(id, Set.of()).forEach(roster.outbox()::holdAfterLoad));
+                    filled.forEach(
+                            (id, roster) -> changed.getOrDefault(id, Set.of()).forEach(roster.outbox()::holdAfterLoad));
                     receiver.accept(filled);
                 });
     }

@@ -80,11 +80,12 @@ public final class OutboxLookups implements StoredOutbox {
     }
 
     private List<Row> select(String kind, Set<String> names) {
-        return database.queryByIndex(jdbc -> JdbcClient.create(database.dialect().committedOnly(jdbc))
-                .sql(SELECT + database.dialect().limit(MAX_ROWS))
-                .param("names", names)
-                .param("kind", kind)
-                .query((row, index) -> new Row(row.getString(1), row.getLong(2)))
-                .list());
+        return database.queryByIndex(
+                jdbc -> JdbcClient.create(database.dialect().committedOnly(jdbc))
+                        .sql(SELECT + database.dialect().limit(MAX_ROWS))
+                        .param("names", names)
+                        .param("kind", kind)
+                        .query((row, index) -> new Row(row.getString(1), row.getLong(2)))
+                        .list());
     }
 }

@@ -1,7 +1,5 @@
 package dev.dispatch.engine.store.outbox.table;
 
-import java.util.HashSet;
-import java.util.HashMap;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.store.outbox.table.DeadRowScanner.LiveRows;
 import dev.dispatch.grid.roster.OutboxReceipt;
@@ -13,6 +11,8 @@ import dev.dispatch.grid.sql.dialect.Dialects;
 import dev.dispatch.grid.sql.dialect.PostgresqlDialect;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
