@@ -3,7 +3,7 @@ package dev.dispatch.engine.model;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.memory.DeadlineIndex;
 import dev.dispatch.engine.model.memory.UnsavedMail;
-import dev.dispatch.engine.model.schedule.Cutoff;
+import dev.dispatch.engine.model.value.Cutoff;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Answer;
 import dev.dispatch.engine.model.value.Exchange.Request;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.model;
 
-import dev.dispatch.engine.model.schedule.Cutoff;
+import dev.dispatch.engine.model.value.Cutoff;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;

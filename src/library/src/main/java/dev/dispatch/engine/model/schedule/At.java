@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model.schedule;
 
+import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.grid.roster.Roster;
 import java.time.Instant;
@@ -8,7 +9,6 @@ import java.time.ZoneOffset;
 
 /** A single turn at a given instant. */
 public final class At extends Timing {
-    static final int TYPE = 3;
     private static final Instant EARLIEST = Instant.EPOCH.minus(FOREVER);
     private static final Instant LATEST = Instant.EPOCH.plus(FOREVER);
 
@@ -22,7 +22,7 @@ public final class At extends Timing {
     private final long truncated;
 
     private At(Instant exact) {
-        super(TYPE, exact.toEpochMilli());
+        super(ScheduleType.AT, exact.toEpochMilli());
         this.time = ceilMillis(exact);
         this.truncated = exact.toEpochMilli();
     }
@@ -34,7 +34,7 @@ public final class At extends Timing {
     /** Whether {@link #roundedUp} can change this deadline. */
     public static boolean mayBeTruncated(Deadline deadline) {
         return deadline.schedule() == Deadline.UNKNOWN
-                || (deadline.isPlanned() && deadline.schedule() == fingerprint(TYPE, deadline.at()));
+                || (deadline.isPlanned() && deadline.schedule() == ScheduleType.AT.fingerprint(deadline.at()));
     }
 
     /** Corrects a deadline that a released version has stored for this time. Returns any other deadline as it is. */

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model.schedule;
 
+import dev.dispatch.engine.model.value.ScheduleType;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dispatch.grid.roster.Roster;
@@ -23,8 +24,6 @@ import org.springframework.util.ConcurrentLruCache;
  * saving time.
  */
 public final class Cron extends Timing {
-    static final int TYPE = 5;
-
     private record Key(String expression, ZoneId zone) {}
 
     /**
@@ -45,7 +44,7 @@ public final class Cron extends Timing {
 
     private Cron(Key key) {
         super(
-                TYPE,
+                ScheduleType.CRON,
                 UUID.nameUUIDFromBytes((key.expression() + " " + key.zone().getId()).getBytes(UTF_8))
                         .getLeastSignificantBits());
         this.key = key;

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model.schedule;
 
+import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.Roster;
 import java.time.Duration;
@@ -8,8 +9,6 @@ import java.util.stream.Collectors;
 
 /** A turn at once, and then one in each interval. */
 public final class Every extends Timing {
-    static final int TYPE = 4;
-
     private static final long ENDLESS = FOREVER.toMillis();
     private static final long MIN_STEP_MILLIS = 250;
     private static final long MAX_STEP_MILLIS = 500;
@@ -17,7 +16,7 @@ public final class Every extends Timing {
     private final long interval;
 
     private Every(long interval) {
-        super(TYPE, interval);
+        super(ScheduleType.EVERY, interval);
         this.interval = interval;
     }
 

@@ -1,11 +1,12 @@
 package dev.dispatch.engine.model.schedule;
 
+import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.grid.roster.Roster;
 
 /** No scheduled turns. The worker takes a turn only on request. */
 public final class Never extends Timing {
     public Never() {
-        super(2, 0);
+        super(ScheduleType.NEVER, 0);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model.schedule;
 
+import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.grid.roster.Roster;
@@ -7,7 +8,7 @@ import dev.dispatch.grid.roster.Roster;
 /** One turn after the enlistment, and one after each update. */
 public final class Once extends Timing {
     public Once() {
-        super(1, 0);
+        super(ScheduleType.ONCE, 0);
     }
 
     @Override

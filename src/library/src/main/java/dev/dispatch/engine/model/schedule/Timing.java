@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model.schedule;
 
+import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.grid.roster.Roster;
@@ -17,31 +18,11 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
     /** Longer than any program runs, and short enough that sums of times cannot overflow. */
     static final Duration FOREVER = Duration.ofDays(365L * 1_000_000);
 
-    private static final int TYPE_BITS = 3;
-
     /** Identifies the schedule. It is stored, so it must stay the same in all processes and versions. */
     final long fingerprint;
 
-    Timing(int type, long value) {
-        this.fingerprint = fingerprint(type, value);
-    }
-
-    static long fingerprint(int type, long value) {
-        return value << TYPE_BITS | type;
-    }
-
-    /** Whether the schedule with this fingerprint is {@code every} or {@code cron}, or may be because it is unknown. */
-    static boolean mayBePeriodic(long fingerprint) {
-        long type = typeOf(fingerprint);
-        return fingerprint == Deadline.UNKNOWN || type == Every.TYPE || type == Cron.TYPE;
-    }
-
-    static boolean isAt(long fingerprint) {
-        return typeOf(fingerprint) == At.TYPE;
-    }
-
-    private static long typeOf(long fingerprint) {
-        return fingerprint & ((1 << TYPE_BITS) - 1);
+    Timing(ScheduleType type, long value) {
+        this.fingerprint = type.fingerprint(value);
     }
 
     /** Rounds a time up to epoch milliseconds, so that no turn is due before it. */
@@ -81,7 +62,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
     abstract long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread);
 
     final boolean hasTypeOf(Deadline deadline) {
-        return Long.numberOfTrailingZeros(deadline.schedule() ^ fingerprint) >= TYPE_BITS;
+        return Long.numberOfTrailingZeros(deadline.schedule() ^ fingerprint) >= ScheduleType.BITS;
     }
 
     /** Whether a deadline was set while the worker had this schedule. */

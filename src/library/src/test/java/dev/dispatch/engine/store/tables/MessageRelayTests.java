@@ -1,6 +1,5 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.grid.roster.RosterId;
 import static dev.dispatch.engine.store.tables.OpenStores.SITES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
@@ -10,7 +9,7 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.schedule.At;
 import dev.dispatch.engine.model.schedule.Cron;
-import dev.dispatch.engine.model.schedule.Cutoff;
+import dev.dispatch.engine.model.value.Cutoff;
 import dev.dispatch.engine.model.schedule.Every;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.Mark;
@@ -22,6 +21,7 @@ import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.table.OutboxLookups;
 import dev.dispatch.fixtures.TestDatabase;
+import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.LoggedWarnings;

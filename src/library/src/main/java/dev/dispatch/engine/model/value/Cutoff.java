@@ -1,6 +1,5 @@
-package dev.dispatch.engine.model.schedule;
+package dev.dispatch.engine.model.value;
 
-import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 
 /**
@@ -28,10 +27,14 @@ public final class Cutoff {
      */
     public static boolean isNextTurnOf(WorkerSnapshot worker) {
         WorkerEntry entry = WorkerEntry.of(worker);
-        if (entry.isFailing() || Timing.mayBePeriodic(entry.schedule())) {
+        long schedule = entry.schedule();
+        boolean mayBePeriodic = schedule == WorkerEntry.Deadline.UNKNOWN
+                || ScheduleType.EVERY.isTypeOf(schedule)
+                || ScheduleType.CRON.isTypeOf(schedule);
+        if (mayBePeriodic || entry.isFailing()) {
             return false;
         }
-        boolean isPlannedAt = Timing.isAt(entry.schedule())
+        boolean isPlannedAt = ScheduleType.AT.isTypeOf(schedule)
                 && entry.deadline(worker.nextTurnAt()).isPlanned();
         // Each message raises the version, but leaves a time of Schedule.at as it is
         long setAt = isPlannedAt ? worker.enlistedAt() : entry.version();
