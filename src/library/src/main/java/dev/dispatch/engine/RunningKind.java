@@ -18,6 +18,7 @@ import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.deploy.NamingStrategyCheck;
 import dev.dispatch.engine.turn.deploy.ScheduleReview;
+import dev.dispatch.engine.turn.limits.HeapThrottle;
 import dev.dispatch.engine.turn.limits.RateLimit;
 import dev.dispatch.engine.turn.observation.KindMetrics;
 import dev.dispatch.grid.cluster.GridMember;
@@ -137,6 +138,7 @@ public final class RunningKind {
                 shared.clock(),
                 threads,
                 hasBean() ? shared.calls().gates() : List.of(),
+                HeapThrottle::freeHeap,
                 Double.isInfinite(rate)
                         ? null
                         : new RateLimit<>(
@@ -149,6 +151,7 @@ public final class RunningKind {
                 metrics,
                 errors,
                 store.map(WorkerStore::keys).orElse(null),
+                store.map(present -> present.reader().outboxLookups()).orElse(null),
                 this::onEvents);
         kind.observer().stackTraces().shareIn(hazelcast.getMap(STACK_TRACE_MAP));
         this.merges = store.isPresent()

@@ -15,6 +15,7 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.model.mailbox.StoredOutbox;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RosterEvents;
@@ -104,6 +105,9 @@ final class LoopFixture {
     @Nullable
     StoredKeys keys;
 
+    @Nullable
+    StoredOutbox outbox;
+
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private @Nullable TurnLoop<String> loop;
 
@@ -169,12 +173,14 @@ final class LoopFixture {
                 () -> Instant.ofEpochMilli(now),
                 task -> threads.execute(task),
                 pools,
+                () -> Long.MAX_VALUE,
                 null,
                 metrics,
                 error -> {
                     throw new AssertionError(error);
                 },
                 keys,
+                outbox,
                 (kind, key, latest) -> events.add(latest));
         loop = started;
         started.simulate(() -> isWoken.set(true));

@@ -125,9 +125,11 @@ class TurnLoopTests {
                 () -> now,
                 threads,
                 gates,
+                () -> Long.MAX_VALUE,
                 rate,
                 metrics,
                 mock(),
+                null,
                 null,
                 (kind, roster, events) -> {});
         loop.takeTurns();
