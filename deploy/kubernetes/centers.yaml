@@ -56,9 +56,6 @@ spec:
               value: kubernetes
             - name: DISPATCH_CLUSTER_MEMBERS
               value: dispatch-cluster
-            # With a key derived from the password. Centers that run without it must stop first: scale to 0
-            - name: DISPATCH_CLUSTER_TLS
-              value: "true"
             # A stop by the page, the API or the actuator skips preStop. The readiness probe needs 6 s, and load balancers 5 s
             - name: DISPATCH_SHUTDOWN_DELAY
               value: 11s
@@ -74,7 +71,13 @@ spec:
                   name: dispatch
                   key: monitoring-token
                   optional: true
-            # Without this secret, heroes are lost when the last center stops
+            # A center refuses to start unless this secret has the url of a database, or the type none
+            - name: DISPATCH_STORE
+              valueFrom:
+                secretKeyRef:
+                  name: dispatch-store
+                  key: type
+                  optional: true
             - name: DISPATCH_STORE_URL
               valueFrom:
                 secretKeyRef:

@@ -3,13 +3,11 @@ dispatch:
   instance-name: ${dispatch.city:${CITY_NAME:}}
   port: ${PORT:}
   cluster.minimum-instances: ${dispatch.cluster.minimum-centers:}
-  cluster.tls: false
   store:
     type: ${dispatch.store:}
     # Without any setting of CenterProperties.Store, Spring would try to make one of the value of DISPATCH_STORE
     accept-rules: false
-    # The default of the engine is only for applications
-    acknowledge: memory
+    acknowledge: stored
     url: ${spring.datasource.url:}
     username: ${spring.datasource.username:}
     password: ${spring.datasource.password:}

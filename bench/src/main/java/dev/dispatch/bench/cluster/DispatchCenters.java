@@ -2,6 +2,7 @@ package dev.dispatch.bench.cluster;
 
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -102,6 +103,7 @@ public record DispatchCenters(Path project, JvmOptions jvmOptions, Map<String, S
 
     @Override
     public HttpRequest creationRequest(Node node, long from, int count) {
-        return Http.post(node.uri("/api/heroes/batch"), "{\"count\": %d}".formatted(count));
+        Duration saving = Duration.ofMillis(count / 10); // the answer waits for the store
+        return Http.post(node.uri("/api/heroes/batch"), "{\"count\": %d}".formatted(count), saving);
     }
 }

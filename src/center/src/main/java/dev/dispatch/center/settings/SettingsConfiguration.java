@@ -78,10 +78,24 @@ class SettingsConfiguration {
 
     /** The member starts after its customizers. */
     @Bean
-    MemberConfigCustomizer portCheck(DispatchProperties properties, CenterProperties settings) {
+    MemberConfigCustomizer addressCheck(DispatchProperties properties, CenterProperties settings) {
         return config -> {
             ListenAddress.requireUsable(properties);
+            requireChoiceOfStore(properties);
             HttpAddress.requireFree(settings, ListenAddress.bindAddress(properties));
         };
+    }
+
+    /** The default store is a file, which centers on other machines cannot share. */
+    private static void requireChoiceOfStore(DispatchProperties properties) {
+        boolean isChosen =
+                properties.store().url() != null || properties.store().type() != null;
+        if (!isChosen && !ListenAddress.bindAddress(properties).isLoopbackAddress()) {
+            throw new InvalidSettingsException(
+                    "dispatch.bind-address",
+                    properties.bindAddress(),
+                    "needs a store; set DISPATCH_STORE_URL to a PostgreSQL database, or set DISPATCH_STORE=none"
+                            + " if all heroes may be lost when the last center stops");
+        }
     }
 }

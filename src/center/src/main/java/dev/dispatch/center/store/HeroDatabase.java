@@ -41,7 +41,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
  *       one. A full stop loses that hero.
  *   <li>If it is replaced by an older copy, running centers save all heroes again. But heroes that have ended since the
  *       copy return after the next full stop.
- *   <li>If it loses power, SQLite can lose the last commits.
  * </ul>
  *
  * <p>By default, time stands still for the heroes during a full stop, unless the stop is shorter than 10 s.

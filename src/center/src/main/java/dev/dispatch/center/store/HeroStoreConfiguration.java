@@ -28,8 +28,9 @@ class HeroStoreConfiguration {
         if (properties.store().url() != null) {
             AnonymousTimeZone.hideDefault();
         }
+        boolean isDurable = properties.store().acknowledge() == DispatchProperties.Acknowledge.STORED;
         return StoreLocation.of(properties)
-                .<DataSource>map(location -> ConnectionPool.to(location, properties.store()))
+                .<DataSource>map(location -> ConnectionPool.to(location, properties.store(), isDurable))
                 .orElseGet(SimpleDriverDataSource::new);
     }
 

@@ -11,8 +11,6 @@ import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.store.StoreStatus;
 import java.time.InstantSource;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.context.ApplicationEventPublisher;
@@ -30,13 +28,10 @@ import org.springframework.stereotype.Component;
 @Component
 @DependsOn("rosterMerges") // which must follow splits and merges while a slow database opens
 class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean {
-    private static final Logger log = LoggerFactory.getLogger(StoreLifecycle.class);
-
     private final Rosters rosters;
     private final Instances instances;
     private final Handover handover;
     private final WriteBehindLoop loop;
-    private final DispatchProperties.Store settings;
     private volatile boolean running;
 
     StoreLifecycle(
@@ -52,8 +47,7 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
         this.rosters = rosters;
         this.instances = instances;
         this.handover = handover;
-        this.settings = properties.store();
-        boolean isAwaited = settings.acknowledge() == DispatchProperties.Acknowledge.STORED;
+        boolean isAwaited = properties.store().acknowledge() == DispatchProperties.Acknowledge.STORED;
         this.loop = new WriteBehindLoop(
                 table,
                 rosters,
@@ -77,9 +71,6 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
         if (rosters.areStored()) {
             loop.open();
             loop.start(); // its heartbeat keeps the run alive if the other centers stop during this start
-        } else if (settings.type() == null) {
-            log.warn("Heroes are lost when the last center stops: set DISPATCH_STORE_URL to a PostgreSQL database, or "
-                    + "DISPATCH_STORE=none if that is intended");
         }
     }
 

@@ -46,12 +46,6 @@ class ComposeTests {
                 .startsWith("${DISPATCH_STORE_PASSWORD:?");
     }
 
-    @Test
-    void centersUseTlsByDefault() {
-        assertThat(compose.text("services.center.environment.DISPATCH_CLUSTER_TLS"))
-                .isEqualTo("${DISPATCH_CLUSTER_TLS:-true}");
-    }
-
     @ParameterizedTest
     @CsvSource({
         "docker-compose.yml, center, docs/center/operations.md",

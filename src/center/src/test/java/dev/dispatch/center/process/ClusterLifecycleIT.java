@@ -82,7 +82,6 @@ class ClusterLifecycleIT {
         Script second = startAll();
         assertThat(second.output()).contains("Gotham is already up", "Capitol is already up");
 
-        settings.put("DISPATCH_STORE_ACKNOWLEDGE", "stored");
         restartEach(first, second);
         drainAndResume();
         restartByOneCommand();

@@ -50,7 +50,15 @@ class StatefulSetIT {
     private static final Map<String, Map<String, String>> SECRETS = Map.of(
             "dispatch", Map.of("password", PASSWORD, "monitoring-token", TOKEN),
             "dispatch-store",
-                    Map.of("url", "jdbc:postgresql://postgres/dispatch", "username", "dispatch", "password", PASSWORD));
+                    Map.of(
+                            "type",
+                            "",
+                            "url",
+                            "jdbc:postgresql://postgres/dispatch",
+                            "username",
+                            "dispatch",
+                            "password",
+                            PASSWORD));
 
     private final Manifest statefulSet =
             Manifest.in(Path.of("deploy/kubernetes/centers.yaml")).get(0);

@@ -38,11 +38,8 @@ class FileFaultTests {
     private final Path file = folder.resolve("heroes.db");
 
     @RegisterExtension
-    final TestCluster cluster = new TestCluster(
-            "dispatch.store.type=sqlite",
-            "dispatch.store.file=" + file,
-            "dispatch.store.acknowledge=stored",
-            "dispatch.hero.max-wound=0");
+    final TestCluster cluster =
+            new TestCluster("dispatch.store.type=sqlite", "dispatch.store.file=" + file, "dispatch.hero.max-wound=0");
 
     @BeforeAll
     static void mount() throws Exception {

@@ -31,7 +31,8 @@ import org.springframework.test.util.ReflectionTestUtils;
 @ExtendWith(OutputCaptureExtension.class)
 class OverlappingStopsTests {
     @RegisterExtension
-    final TestCluster cluster = new TestCluster("spring.main.sources=" + WebServer.class.getName());
+    final TestCluster cluster =
+            new TestCluster("spring.main.sources=" + WebServer.class.getName(), "dispatch.store.acknowledge=memory");
 
     private List<String> store = List.of();
 

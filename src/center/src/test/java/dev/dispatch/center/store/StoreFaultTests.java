@@ -6,7 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.superhero.patrol.TestCenter;
 import dev.dispatch.center.superhero.patrol.TestCluster;
+import dev.dispatch.center.superhero.registry.HeroRegistry;
+import dev.dispatch.center.superhero.registry.PlannedTerminations;
 import dev.dispatch.grid.registry.Rosters;
+import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.sql.dialect.Dialects;
 import dev.dispatch.grid.sql.pool.ConnectionPool;
@@ -23,7 +26,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -111,8 +116,43 @@ class StoreFaultTests {
     }
 
     @Test
-    void heroesAreSavedAfterOutagesOfTheServer() throws Exception {
+    void changesAreRefusedDuringAnOutageButAPlannedTerminationTakesEffect() {
         TestCenter gotham = cluster.start("Gotham");
+        gotham.enlist("Batman", "Joker");
+        HeroRegistry registry = gotham.registry();
+        PlannedTerminations terminations = gotham.bean(PlannedTerminations.class);
+        WorkerSelection all = WorkerSelection.matching("");
+        terminations.plan(WorkerSelection.named(List.of("Joker")));
+        UUID regretted = terminations.plan(all).orElseThrow().id();
+        server.stop();
+        await().until(() -> gotham.bean(StoreStatus.class).failure() != null);
+
+        List<ThrowingCallable> changes = List.of(
+                () -> gotham.enlist("Robin"),
+                () -> registry.enlist(10),
+                () -> registry.enlist(10, "key"),
+                () -> registry.terminate("Batman"),
+                () -> terminations.plan(all));
+        assertThat(changes)
+                .allSatisfy(change -> assertThatThrownBy(change)
+                        .isInstanceOf(WorkersUnavailableException.class)
+                        .hasMessage("The store is unavailable; changes are refused until it works again"));
+        assertThat(terminations.undo(regretted)).isTrue();
+        assertThat(gotham.everybody()).containsOnlyKeys("Batman", "Joker");
+
+        cluster.pass(PlannedTerminations.GRACE);
+        CompletableFuture<Void> due = CompletableFuture.runAsync(terminations::executeDue);
+        await().until(() -> registry.find("Joker").isEmpty());
+        server.start();
+        assertThat(due).succeedsWithin(PatientWaits.LIMIT);
+        RunningStore.awaitSaved(cluster);
+        gotham.enlist("Robin");
+        assertThat(gotham.everybody()).containsOnlyKeys("Batman", "Robin");
+    }
+
+    @Test
+    void heroesAreSavedAfterOutagesOfTheServer() throws Exception {
+        TestCenter gotham = cluster.startWith("Gotham", "dispatch.store.acknowledge=memory");
         gotham.enlist("Batman");
         RunningStore.awaitSaved(cluster);
 

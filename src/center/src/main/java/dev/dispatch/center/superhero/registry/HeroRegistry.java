@@ -39,9 +39,9 @@ import org.springframework.stereotype.Component;
  * <p>There is no table of names. The hash of a name selects a roster, and the registry sends a command or a query to
  * the center that owns this roster. The roster executes one command at a time, so names are unique without a lock.
  *
- * <p>A change returns once the owner and its backups have executed it. Each method that asks other centers throws
- * {@link WorkersUnavailableException} if they do not answer within ten seconds. A change also throws it while there are
- * too few centers.
+ * <p>A change returns once the owner and its backups have executed it, and the store has it. Each method that asks
+ * other centers throws {@link WorkersUnavailableException} if they do not answer within ten seconds. A change also
+ * throws it while there are too few centers, or while the store is unavailable.
  *
  * <p>A split brain has these corner cases:
  *
@@ -54,7 +54,6 @@ import org.springframework.stereotype.Component;
  *   <li>If all centers of the smaller side stop before the merge, only their saved changes survive. These changes
  *       appear after the next full stop.
  *   <li>A center of the smaller side exits if its city is taken, or if a shared setting differs.
- *   <li>If the store was down during the split, avoid a full stop until the merged heroes are saved.
  * </ul>
  *
  * <p>A termination that can still be undone is not done yet, so its heroes can live on after a full stop.
@@ -118,6 +117,7 @@ public class HeroRegistry {
     }
 
     private Optional<LocatedWorker> enlistIfFree(WorkerName name) {
+        client.requireStore();
         int key = rosters.key(name.value());
         HeroCommand.EnlistOne command =
                 new HeroCommand.EnlistOne(UUID.randomUUID(), name.value(), clock.millis(), rules);
@@ -186,6 +186,7 @@ public class HeroRegistry {
 
     /** Terminates the selected heroes for good, and returns how many there were. */
     public int terminate(WorkerSelection selection) {
+        client.requireStore();
         int terminated = terminate(UUID.randomUUID(), selection);
         publishTermination(selection, terminated);
         return terminated;
@@ -227,6 +228,7 @@ public class HeroRegistry {
             throw new IllegalArgumentException("count must be 1 to %s, not %s"
                     .formatted(CountFormat.number(MAX_BATCH), CountFormat.number(count)));
         }
+        client.requireStore();
         boolean repeatable = idempotencyKey != null;
         String seed =
                 repeatable ? idempotencyKey + ":" + count : UUID.randomUUID().toString();

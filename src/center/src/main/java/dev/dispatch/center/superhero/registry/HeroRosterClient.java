@@ -11,23 +11,41 @@ import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends commands and queries to the rosters of heroes, and retries them while centers come and go. With
- * {@code dispatch.store.acknowledge=stored}, a command also waits until the store has its change. Thread-safe.
+ * Sends commands and queries to the rosters of heroes, and retries them while centers come and go. By default, a
+ * command also waits until the store has its change. Thread-safe.
  */
 final class HeroRosterClient extends RetryingClient {
+    private final BooleanSupplier isStoreWorking;
+
     HeroRosterClient(
             Rosters rosters,
             Instances instances,
             DispatchProperties properties,
+            BooleanSupplier isStoreWorking,
             LongSupplier nanoTime,
             LongConsumer parkNanos) {
         super(rosters, instances, properties, nanoTime, parkNanos);
+        this.isStoreWorking = isStoreWorking;
+    }
+
+    /** Refuses a change that the store could not confirm. Its caller then knows that nothing has changed. */
+    void requireStore() {
+        // Before the heroes are loaded, a command fails with a more precise reason
+        if (awaitsStore() && !isStoreWorking.getAsBoolean() && rosters().wereLoaded()) {
+            throw new WorkersUnavailableException(
+                    "The store is unavailable; changes are refused until it works again", null);
+        }
+    }
+
+    private boolean awaitsStore() {
+        return rosters().areStored() && properties().store().acknowledge() == DispatchProperties.Acknowledge.STORED;
     }
 
     @Override
@@ -39,8 +57,7 @@ final class HeroRosterClient extends RetryingClient {
     <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
         long start = nanoTime().getAsLong();
         int ticket = gate().admitChange();
-        boolean awaitsStore =
-                rosters().areStored() && properties().store().acknowledge() == DispatchProperties.Acknowledge.STORED;
+        boolean awaitsStore = awaitsStore();
         Map<Integer, Long> before =
                 awaitsStore ? query(start, commands.keySet(), new HeroCommand.FindPosition()) : Map.of();
         Map<Integer, R> answers = deliver(commands, command -> command, start, ticket);

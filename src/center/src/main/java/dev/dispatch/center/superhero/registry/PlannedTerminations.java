@@ -86,6 +86,7 @@ public class PlannedTerminations {
             throw new IllegalArgumentException("At most %d can be chosen by name, not %d".formatted(MAX_NAMES, names));
         }
         client.gate().admitChange(); // before the count, which waits for other centers
+        client.requireStore(); // only here: once it is planned, a termination also takes effect during an outage
         WorkerSelection.Count count = registry.count(selection);
         if (count.workers() == 0) {
             return Optional.empty();

@@ -14,6 +14,7 @@ import dev.dispatch.grid.registry.RosterMerges;
 import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StoreLocation;
+import dev.dispatch.grid.store.StoreStatus;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -82,7 +83,14 @@ class RegistryConfiguration {
 
     @Bean
     @DependsOn("rosterMerges") // which closes the gate during a merge
-    HeroRosterClient rosterClient(Rosters rosters, Instances instances, DispatchProperties properties) {
-        return new HeroRosterClient(rosters, instances, properties, System::nanoTime, LockSupport::parkNanos);
+    HeroRosterClient rosterClient(
+            Rosters rosters, Instances instances, DispatchProperties properties, StoreStatus store) {
+        return new HeroRosterClient(
+                rosters,
+                instances,
+                properties,
+                () -> store.isProgressing(System.nanoTime()),
+                System::nanoTime,
+                LockSupport::parkNanos);
     }
 }

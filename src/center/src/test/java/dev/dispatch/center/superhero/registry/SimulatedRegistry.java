@@ -79,7 +79,7 @@ public final class SimulatedRegistry {
                                 .getPartitionId();
                     }
                 };
-        HeroRosterClient client = new HeroRosterClient(rosters, centers, properties, nanoTime, parkNanos);
+        HeroRosterClient client = new HeroRosterClient(rosters, centers, properties, () -> true, nanoTime, parkNanos);
         registry = new HeroRegistry(rosters, client, new HeapCapacity(centers, properties), rules, clock, event -> {});
         terminations =
                 new PlannedTerminations(hazelcast, registry, client, clock, new Announcements(hazelcast, event -> {}));

@@ -23,10 +23,12 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Changes that are acknowledged when the store has them. */
 @Slow
@@ -36,9 +38,17 @@ class StoredAcknowledgmentTests {
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster(
-            "dispatch.store.type=sqlite",
-            "dispatch.store.file=" + folder.resolve(System.nanoTime() + ".db"),
-            "dispatch.store.acknowledge=stored");
+            "dispatch.store.type=sqlite", "dispatch.store.file=" + folder.resolve(System.nanoTime() + ".db"));
+
+    /** Otherwise a loss of power could undo a commit. */
+    @Test
+    void sqliteFlushesEachCommit() {
+        JdbcTemplate store = new JdbcTemplate(cluster.start("Gotham").bean(DataSource.class));
+
+        assertThat(store.queryForObject("PRAGMA synchronous", Integer.class))
+                .as("FULL")
+                .isEqualTo(2);
+    }
 
     @Test
     void changeIsNotAcknowledgedIfItsRosterIsLostBeforeItIsSaved() {
@@ -68,7 +78,12 @@ class StoredAcknowledgmentTests {
                     }
                 };
         HeroRosterClient client = new HeroRosterClient(
-                rosters, gotham.centers().instances(), properties, System::nanoTime, LockSupport::parkNanos);
+                rosters,
+                gotham.centers().instances(),
+                properties,
+                () -> true,
+                System::nanoTime,
+                LockSupport::parkNanos);
         int key = rosters.key("Batman");
         Enlist enlist = new Enlist(UUID.randomUUID(), List.of("Batman"), cluster.now(), rules);
         awaitLoaded(rosters, key);
