@@ -8,7 +8,7 @@ rem For the tasks of VS Code:
 rem bin\cluster.cmd build    only builds
 rem bin\cluster.cmd center   only runs the center that CITY_NAME and PORT name
 rem
-rem Uses JAVA_HOME and DISPATCH_JAVA_OPTS, as bin/center does.
+rem Uses JAVA_HOME and DISPATCH_JAVA_OPTS, as bin/center does. stop logs in with DISPATCH_PASSWORD, if it is set.
 setlocal
 cd /d "%~dp0.."
 if "%~1"=="" goto run
@@ -40,10 +40,13 @@ for %%p in (4900 4901 4902) do call :shutdown %%p
 exit /b %refused%
 
 :shutdown
-curl -fs -X POST http://localhost:%1/actuator/shutdown >nul
-rem 22 is an error of HTTP; a center that is down already gives 7
-if not "%ERRORLEVEL%"=="22" exit /b 0
-echo dispatch: the center at port %1 refuses to stop, for example because it has a password; press Ctrl-C in its window >&2
+set "login="
+rem curl reads the variable itself, because cmd would interpret the characters of a password
+if defined DISPATCH_PASSWORD set "login=--variable %%DISPATCH_PASSWORD --expand-user dispatcher:{{DISPATCH_PASSWORD}}"
+curl -fs %login% -X POST http://localhost:%1/actuator/shutdown >nul
+rem 22 is an error of HTTP, and 2 comes from a curl before 8.3, which lacks these options. A center that is down already gives 7
+if not "%ERRORLEVEL%"=="22" if not "%ERRORLEVEL%"=="2" exit /b 0
+echo dispatch: cannot stop the center at port %1; set DISPATCH_PASSWORD to its password, or press Ctrl-C in its window >&2
 set "refused=1"
 exit /b 0
 

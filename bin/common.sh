@@ -191,16 +191,21 @@ train() (
   exit "$status"
 )
 
-# request METHOD PORT PATH [HEADER [BODY]]: the response from that port of this machine, or nothing
+# request METHOD PORT PATH [HEADER [BODY]]: the response from that port of this machine, or nothing. Logs in with DISPATCH_PASSWORD
 request() (
   # The server may close the connection at any time
   exec 2>/dev/null
   address=${DISPATCH_BIND_ADDRESS:-127.0.0.1}
   exec 3<>"/dev/tcp/${address//[][]/}/$2" || return 0
   line=
+  login=
+  # Probes are open. With a password, they would be refused while the center slows down somebody's guessing
+  if [ -n "${DISPATCH_PASSWORD-}" ] && [ "$3" != /livez ] && [ "$3" != /readyz ]; then
+    login="Authorization: Basic $(printf 'dispatcher:%s' "$DISPATCH_PASSWORD" | base64 | tr -d '\n')"
+  fi
   {
     printf '%s %s HTTP/1.0\r\nHost: localhost:%s\r\nAccept: application/json\r\n' "$1" "$3" "$2"
-    printf '%s\r\n' ${4+"$4"} ${5+"Content-Length: ${#5}"} ''
+    printf '%s\r\n' ${login:+"$login"} ${4+"$4"} ${5+"Content-Length: ${#5}"} ''
     printf '%s' "${5-}"
   } >&3
   while IFS= read -r -t 5 line <&3 || [ -n "$line" ]; do

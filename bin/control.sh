@@ -24,6 +24,7 @@ set_state() {
     '') die "the city is missing: bin/cluster $1 CITY" ;;
     -*) usage bin/cluster "$3" ;;
   esac
+  require_login
   all=$(centers)
   [ -n "$all" ] || die "no center is up"
   id=$(city=$3 awk -F'"' '$2 "" == ENVIRON["city"] { print $1 }' <<<"$all")
@@ -84,6 +85,24 @@ stop() {
 
 # --- Requests to the centers
 
+login_refused='refused: set DISPATCH_PASSWORD to the password of the centers'
+
+# refuses_login PORT: whether a center answers at that port, but does not accept DISPATCH_PASSWORD
+refuses_login() {
+  case $(get "$1" /api/centers) in
+    HTTP/1.?' 401'*'realm="Dispatch"'* | HTTP/1.?' 429'*'Too many logins'*) return 0 ;;
+    *) return 1 ;;
+  esac
+}
+
+# Exits if a center refuses the login, because the commands would take that center for down
+require_login() {
+  local port
+  for port in "${ports[@]}"; do
+    if refuses_login "$port"; then die "http://localhost:$port $login_refused"; fi
+  done
+}
+
 # Prints the first port at which a center answers, or nothing
 any_port() {
   local port
@@ -116,16 +135,13 @@ shut_down() {
   change DELETE "$1" "/api/centers/$(id_at "$1")" && say "http://localhost:$1 is shutting down"
 }
 
-# change METHOD PORT PATH: sends a request, with DISPATCH_PASSWORD if it is set; says why and fails if it is not accepted
+# change METHOD PORT PATH: sends a request; says why and fails if it is not accepted
 change() {
-  local answer reason login=()
-  if [ -n "${DISPATCH_PASSWORD-}" ]; then
-    login=("Authorization: Basic $(printf 'dispatcher:%s' "$DISPATCH_PASSWORD" | base64 | tr -d '\n')")
-  fi
-  answer=$(request "$@" ${login+"${login[@]}"})
+  local answer reason
+  answer=$(request "$@")
   case $answer in
     HTTP/1.?' 202'*) return 0 ;;
-    HTTP/1.?' 401'*) reason="refused: set DISPATCH_PASSWORD to the password of the centers" ;;
+    HTTP/1.?' 401'*) reason=$login_refused ;;
     *'"detail":"'*) reason="refused: $(sed -nE 's/.*"detail":"(([^"\\]|\\.)*)".*/\1/p' <<<"$answer")" ;;
     '') reason="does not answer" ;;
     *) reason="answered: ${answer%%$'\r'*}" ;;

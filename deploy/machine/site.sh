@@ -29,8 +29,11 @@ api() {
     "https://$NAME/api$1" "${@:2}"
 }
 
+# ask MACHINE PATH: reads a path of the center on that machine, with the password
+ask() { ssh "root@${ADDRESS[$1]}" "curl -fsSk -K - https://localhost:4900$2" <<<"user = \"dispatcher:$(setting DISPATCH_PASSWORD)\""; }
+
 # center MACHINE FIELD: prints a field of the center on that machine, such as id or state
-center() { on "$1" curl -sk https://localhost:4900/api/centers | jq -r ".[] | select(.self).$2"; }
+center() { ask "$1" /api/centers | jq -r ".[] | select(.self).$2"; }
 
 # Waits until the cluster has three centers, and each hero has its backup
 whole() {

@@ -85,8 +85,17 @@ export function liveAddress(origin) {
   return `${origin}/ws${origin === location.origin ? "" : `?_csrf=${encodeURIComponent(token)}`}`;
 }
 
-/** Resolves if a center answers before the signal. */
+/** A center answers, but this browser has no login there. */
+export class LoginNeeded extends Error {
+  constructor(origin) {
+    super(`${origin} needs a login`);
+    this.origin = origin;
+  }
+}
+
+/** Resolves if a center answers before the signal, and lets this browser read. */
 export async function ask(origin, signal) {
   const answer = await fetch(liveAddress(origin), { credentials: "include", signal });
+  if (answer.status === 401) throw new LoginNeeded(origin);
   if (!answer.ok) throw new Error(`${origin} answers with status ${answer.status}`);
 }

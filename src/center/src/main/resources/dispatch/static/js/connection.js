@@ -1,9 +1,10 @@
 /*
  * The STOMP connection. If the serving center does not answer, the page fails over to the first other center that does.
+ * If no center accepts the login of this browser, the page leaves for the login.
  * Events: dispatch:connected, dispatch:disconnected, dispatch:moved with the city that failed, and dispatch:blocked after each attempt
  * that shows that the page can be loaded, but not connected.
  */
-import { addCenter, ask, cityAt, liveAddress, origins, publishedPorts, serveFrom, servingOrigin } from "./centers.js";
+import { addCenter, ask, cityAt, liveAddress, LoginNeeded, origins, publishedPorts, serveFrom, servingOrigin } from "./centers.js";
 
 const { Client, Versions } = window.StompJs;
 
@@ -119,11 +120,16 @@ async function dialServingOrOthers(timeout) {
 
 async function connectWithin(timeout) {
   let attempt = dialServingOrOthers(timeout);
+  let isFirst = true;
   for (let pause = BACKOFF.first; ; pause = Math.min(pause * BACKOFF.factor, BACKOFF.max)) {
     try {
       return connected(await attempt);
     } catch ({ errors }) {
-      if (errors.includes(BLOCKED)) {
+      const refusal = errors.find((error) => error instanceof LoginNeeded);
+      if (refusal) {
+        // Only the later attempts also ask the serving center, which comes first. The center leads to its login, and back to this view
+        if (!isFirst) return location.assign(refusal.origin + location.pathname + location.search);
+      } else if (errors.includes(BLOCKED)) {
         showStatus("lost", "Live updates are blocked, probably by a proxy that does not pass WebSockets on");
         emit("dispatch:blocked");
         pause = BACKOFF.blocked;
@@ -133,6 +139,7 @@ async function connectWithin(timeout) {
     }
     await new Promise((resolve) => setTimeout(resolve, pause));
     attempt = dialAll([servingOrigin(), ...origins(), ...publishedOrigins()], TIMEOUT.retry);
+    isFirst = false;
   }
 }
 

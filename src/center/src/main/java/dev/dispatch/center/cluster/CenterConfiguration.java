@@ -46,6 +46,7 @@ class CenterConfiguration {
                     .setAttribute("DISPATCH_HERO_MAX_RECOVERY", "" + hero.maxRecovery());
             // Tasks with @SpringAware get the beans of the center where they run
             config.setManagedContext(new SpringManagedContext(context));
+            config.addMapConfig(Logins.mapConfig());
             CompactType.register(
                     config,
                     List.of(

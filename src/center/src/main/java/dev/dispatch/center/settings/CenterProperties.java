@@ -49,6 +49,7 @@ public record CenterProperties(
         @DefaultValue Hero hero,
         @DefaultValue Store store,
         @DefaultValue Oidc oidc,
+        @DefaultValue Reading reading,
         @DefaultValue Monitoring monitoring) {
 
     /** The user who logs in with the password. */
@@ -140,7 +141,15 @@ public record CenterProperties(
     public record Oidc(@DefaultValue("roles") String rolesClaim) {}
 
     /**
-     * Who may read metrics, details of the health and the SBOM if a password is set, besides users with a role.
+     * Who may read heroes, centers and events if a password is set, besides users with a role.
+     *
+     * @param open whether everybody may
+     */
+    public record Reading(@DefaultValue("false") boolean open) {}
+
+    /**
+     * Who may read metrics, centers, details of the health and the SBOM if a password is set, besides users with a
+     * role.
      *
      * @param open whether everybody may
      * @param token programs that send it as a bearer token may

@@ -102,8 +102,7 @@ record CenterContainer(String id) implements ContainerState {
 
     /** Calls the center from inside its container, which works without a network. */
     String askedFromInside(String path) {
-        return run(". ./common.sh && request GET %d %s \"Authorization: Basic $(printf 'dispatcher:%s' | base64)\""
-                .formatted(PORT, path, PASSWORD));
+        return run(". ./common.sh && get %d %s".formatted(PORT, path));
     }
 
     /** Runs a command of bash in the container, which must succeed, and returns its output. */

@@ -35,10 +35,12 @@ final class CenterProcess {
 
     private final Process process;
     private final Path log;
+    private final String password;
 
-    private CenterProcess(Process process, Path log) {
+    private CenterProcess(Process process, Path log, String password) {
         this.process = process;
         this.log = log;
+        this.password = password;
     }
 
     /** Starts a center with these settings only. */
@@ -80,7 +82,7 @@ final class CenterProcess {
             Process process = builder.start();
             // in case the test JVM is stopped
             Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
-            return new CenterProcess(process, log);
+            return new CenterProcess(process, log, settings.getOrDefault("DISPATCH_PASSWORD", ""));
         } catch (IOException e) {
             throw new AssertionError(e);
         }
@@ -111,7 +113,7 @@ final class CenterProcess {
 
     /** Waits until the center is ready and returns its API. */
     CenterApi api() {
-        CenterApi api = new CenterApi(url());
+        CenterApi api = new CenterApi(url(), password);
         await().atMost(START).failFast(() -> !process.isAlive()).until(api::isReady);
         return api;
     }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,12 +37,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Slow
 class ClusterScriptTests {
     private static final List<String> CITIES = List.of("Gotham", "Metropolis", "Capitol");
+    private static final String PASSWORD = "it's \"long\" enough, and $has 100% of the characters that break a shell";
 
     private final List<HttpServer> servers = new ArrayList<>();
     private final List<Process> scripts = new ArrayList<>();
     private final Set<String> silent = ConcurrentHashMap.newKeySet();
     private final Set<String> loading = ConcurrentHashMap.newKeySet();
     private final AtomicInteger refusedProbes = new AtomicInteger();
+    private volatile boolean needsPassword;
 
     @TempDir
     private Path project;
@@ -284,8 +287,50 @@ class ClusterScriptTests {
         assertThat(other.isAlive()).isTrue();
     }
 
+    @Test
+    void commandsLogIn() throws IOException {
+        needsPassword = true;
+        Map<String, String> login = Map.of("DISPATCH_PASSWORD", PASSWORD);
+
+        assertThat(outputOfStart(login)).contains("all three are ready");
+        assertThat(command(login, "status").output()).contains(CITIES);
+        assertThat(command(login, "stop").output()).contains("no center answers any more");
+        assertThat(CITIES).noneMatch(this::isRunning);
+    }
+
+    /** A command must not conclude that no center is up. For example, {@code --fresh} would move their store away. */
+    @Test
+    void commandsWithoutThePasswordAreRefused() throws IOException {
+        outputOfStart();
+        write("data/dispatch.db", "");
+        needsPassword = true;
+
+        for (String arguments : List.of("status", "run", "--fresh", "restart", "drain Gotham", "stop")) {
+            Answer answer = command(Map.of("DISPATCH_PASSWORD", "another password"), arguments);
+            assertThat(answer.status()).as(arguments).isOne();
+            assertThat(answer.output()).hasLineCount(1).contains("set DISPATCH_PASSWORD to the password");
+        }
+        assertThat(project.resolve("data/dispatch.db")).exists();
+        assertThat(CITIES).allMatch(this::isRunning);
+    }
+
+    @Test
+    void startEndsAlsoIfOnlyTheCentersKnowTheirPassword() throws IOException {
+        needsPassword = true;
+
+        assertThat(outputOfStart()).contains("all three are ready");
+    }
+
+    private Answer command(Map<String, String> settings, String arguments) {
+        return Answer.of(settings, "bash", "-c", "\"$0\" " + arguments, "" + project.resolve("bin/cluster"));
+    }
+
     private String outputOfStart() throws IOException {
-        Process script = start("bin/cluster", Map.of());
+        return outputOfStart(Map.of());
+    }
+
+    private String outputOfStart(Map<String, String> settings) throws IOException {
+        Process script = start("bin/cluster", settings);
         Path log = project.resolve("log");
         await().until(() -> Files.readString(log).contains("Ctrl-C") || !script.isAlive());
         return Files.readString(log);
@@ -354,7 +399,13 @@ class ClusterScriptTests {
             if (silent.contains(city) || !isRunning(city)) {
                 return;
             }
-            if (exchange.getRequestMethod().equals("DELETE")) {
+            String login = "Basic " + Base64.getEncoder().encodeToString(("dispatcher:" + PASSWORD).getBytes(UTF_8));
+            if (needsPassword
+                    && exchange.getRequestURI().getPath().startsWith("/api/")
+                    && !login.equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+                exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"Dispatch\"");
+                send(exchange, 401, "{}");
+            } else if (exchange.getRequestMethod().equals("DELETE")) {
                 ProcessHandle.of(pid(city)).ifPresent(ProcessHandle::destroy);
                 send(exchange, 202, "{}");
             } else if (exchange.getRequestURI().getPath().equals("/readyz") && loading.contains(city)) {

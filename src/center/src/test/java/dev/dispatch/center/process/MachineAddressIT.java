@@ -18,6 +18,8 @@ class MachineAddressIT {
     static final ProcessCluster cluster = new ProcessCluster()
             .with("DISPATCH_BIND_ADDRESS", "0.0.0.0")
             .with("DISPATCH_CLUSTER_MEMBERS", "10.0.0.1")
+            // The tests read the page without a browser
+            .with("DISPATCH_READING_OPEN", "true")
             .with("DISPATCH_PASSWORD", "known to the tests");
 
     @Test
@@ -77,7 +79,6 @@ class MachineAddressIT {
     }
 
     private static String get(CenterProcess center, String path) {
-        return center.inNetwork(". bin/common.sh && request GET 4900 " + path
-                + " \"Authorization: Basic $(printf 'dispatcher:known to the tests' | base64)\"");
+        return center.inNetwork(". bin/common.sh && DISPATCH_PASSWORD='known to the tests' get 4900 " + path);
     }
 }

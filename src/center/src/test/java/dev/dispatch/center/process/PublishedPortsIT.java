@@ -47,16 +47,13 @@ class PublishedPortsIT {
         SlowNetwork gotham = publish(1, centers.get(0));
         SlowNetwork metropolis = publish(4, centers.get(1));
         try (Browser browser = Browser.open(FIRST + 1)) {
-            browser.show("/?search=Masked");
-            browser.awaitText("#centers h3 a[href='http://localhost:" + (FIRST + 4) + "']", "Metropolis");
-
-            browser.find("#new-name").sendKeys("Masked One");
-            browser.click(".tools .primary");
-            browser.awaitText("#message", "Log in to do this, then repeat it.");
-            assertThat(browser.accessibilityProblems()).isEmpty();
+            browser.visit("/?search=Masked");
+            browser.awaitText("#message", "Log in to see this page.");
             browser.find("#login [name=password]").sendKeys(PASSWORD);
             browser.click("#login .primary");
             browser.awaitText("#message", "Logged in as dispatcher.");
+            browser.awaitText("#centers h3 a[href='http://localhost:" + (FIRST + 4) + "']", "Metropolis");
+
             enlist(browser, "Masked Two");
             assertThat(browser.run("return location.search")).isEqualTo("?search=Masked");
 

@@ -89,6 +89,18 @@ public class Visitor {
         return send("POST", path, body, "Content-Type", type, "Accept", "text/html", "Origin", origin());
     }
 
+    /** Logs in, opens the page, and returns a copy of the login's cookie for a header {@code Cookie}. */
+    public String logIn(String password) {
+        page("/login");
+        HttpResponse<String> answer = form("/login", Map.of("username", "dispatcher", "password", password));
+        page("/");
+        return answer.headers().allValues("Set-Cookie").stream()
+                .filter(cookie -> cookie.contains("-login="))
+                .map(cookie -> cookie.substring(0, cookie.indexOf(';')))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Creates a hero by the API. */
     public HttpResponse<String> create(String name) {
         return json("POST", "/api/heroes", JSON.writeValueAsString(Map.of("name", name)));

@@ -4,6 +4,7 @@ import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.superhero.registry.PlannedTerminations;
 import dev.dispatch.center.web.Page;
+import dev.dispatch.center.web.security.Readers;
 import dev.dispatch.center.web.security.Role;
 import dev.dispatch.grid.settings.DispatchProperties;
 import jakarta.servlet.http.HttpServletRequest;
@@ -17,6 +18,7 @@ import org.springframework.web.bind.annotation.ModelAttribute;
 record PageModelAdvice(
         Centers centers,
         CenterLinks links,
+        Readers readers,
         DispatchProperties properties,
         CenterProperties settings,
         InstantSource clusterClock) {
@@ -25,6 +27,7 @@ record PageModelAdvice(
         model.addAttribute("city", centers.self().city());
         model.addAttribute("loginRequired", properties.isLoginRequired());
         model.addAttribute("user", request.getRemoteUser());
+        model.addAttribute("mayRead", readers.include(request));
         model.addAttribute("mayChange", !properties.isLoginRequired() || request.isUserInRole(Role.DISPATCHER.name()));
         // countdowns of the page follow the cluster clock, not that of the browser
         model.addAttribute("now", clusterClock.instant());

@@ -65,7 +65,7 @@ class OpenApiConfiguration {
 
     @Bean
     @DependsOn("modelConverterRegistrar") // now lazy, and no other bean depends on it
-    OpenApiCustomizer description(DispatchProperties properties) {
+    OpenApiCustomizer description(DispatchProperties properties, CenterProperties settings) {
         return api -> {
             api.info(
                     new Info()
@@ -73,7 +73,7 @@ class OpenApiConfiguration {
                             .version("1")
                             .description(
                                     "The superheroes of a cluster of dispatch centers. Every center gives the same answers."
-                                            + " A change is confirmed (200, 201, 204) only after the owner and its backups have it."));
+                                            + " A change is confirmed (200, 201, 204) only after the owner, its backups and the store have it."));
             api.getComponents().addResponses("Problem", problem());
             if (properties.isLoginRequired()) {
                 SecurityScheme basic =
@@ -89,7 +89,9 @@ class OpenApiConfiguration {
                         if (path.startsWith("/api/heroes") || path.equals("/api/cluster")) {
                             addProblem(operation, "503");
                         }
-                        if (properties.isLoginRequired() && method != HttpMethod.GET) {
+                        if (properties.isLoginRequired()
+                                && (method != HttpMethod.GET
+                                        || !settings.reading().open())) {
                             operation.addSecurityItem(new SecurityRequirement().addList(CenterProperties.USER));
                             addProblem(operation, "401");
                         }

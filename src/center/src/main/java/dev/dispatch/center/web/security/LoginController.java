@@ -45,6 +45,7 @@ import org.springframework.web.util.UriUtils;
 @Page
 record LoginController(
         DispatchProperties properties,
+        Readers readers,
         Cookies cookies,
         RequestAuditor audit,
         ObjectProvider<OAuth2ClientProperties> clients) {
@@ -58,6 +59,7 @@ record LoginController(
     enum Reason {
         NEEDED,
         TO_READ,
+        LOGGED_OUT,
         WRONG,
         NO_ROLE,
         NO_COOKIE,
@@ -103,7 +105,9 @@ record LoginController(
             response.sendError(HttpStatus.UNAUTHORIZED.value(), LOGIN_NEEDED);
             return;
         }
-        audit.addFailure(Action.REFUSED, AuditFilter.call(request)); // the status does not show it
+        if (!request.getRequestURI().equals("/")) { // where a visit usually begins
+            audit.addFailure(Action.REFUSED, AuditFilter.call(request)); // the status does not show it
+        }
         if (CsrfFilter.DEFAULT_CSRF_MATCHER.matches(request)) {
             String typed = request.getRequestURI().equals("/heroes") ? request.getParameter("name") : null;
             showLogin(response, Reason.NEEDED, FormRedirect.addressOf(request), typed);
@@ -139,8 +143,12 @@ record LoginController(
     }
 
     void loggedOut(HttpServletRequest request, HttpServletResponse response, @Nullable Authentication user) {
-        new FlashMessage(FormResult.LOGGED_OUT, "").send(cookies);
-        seeOther(response, "/");
+        if (readers.includeEverybody()) {
+            new FlashMessage(FormResult.LOGGED_OUT, "").send(cookies);
+            seeOther(response, "/");
+        } else {
+            showLogin(response, Reason.LOGGED_OUT, "/", null);
+        }
     }
 
     private static String returnTo(HttpServletRequest request) {

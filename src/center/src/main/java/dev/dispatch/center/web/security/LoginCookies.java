@@ -1,9 +1,11 @@
 package dev.dispatch.center.web.security;
 
+import dev.dispatch.center.cluster.Logins;
 import dev.dispatch.center.web.Cookies;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.time.Duration;
+import java.security.Principal;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.core.Authentication;
@@ -15,24 +17,51 @@ import org.springframework.security.web.context.SecurityContextRepository;
 import org.springframework.stereotype.Component;
 
 /**
- * Keeps the roles and the name of a user in a cookie. A login survives the center that checked it, and a new password
- * ends it.
+ * Keeps the id of a login, and the roles and the name of its user, in a signed cookie. Every center accepts the cookie
+ * for as long as {@link Logins} lists that id.
+ *
+ * @param current a proxy for the current request
  */
 @Component
-record LoginCookies(Cookies cookies) implements SecurityContextRepository {
+record LoginCookies(Cookies cookies, Logins logins, HttpServletRequest current) implements SecurityContextRepository {
     private static final String PURPOSE = "login";
-    private static final Duration LIFETIME = Duration.ofDays(1);
 
-    /** Returns the user of the current request, or null without a valid login. */
+    /** The attribute of a request with its user, or with {@code false} if it has none. */
+    private static final String USER = LoginCookies.class.getName() + ".user";
+
+    /**
+     * Returns the user of the current request, or null without an active login. The result stays the same during a
+     * request. Otherwise Spring would take a login that has just ended for a new one, and save it again.
+     */
     @Nullable
     Authentication user() {
-        String login = cookies.readSigned(PURPOSE, LIFETIME);
-        if (login == null) {
+        if (current.getAttribute(USER) == null) {
+            current.setAttribute(USER, false); // if the check fails, the error page must not repeat it
+            Authentication user = userOfCookie();
+            UUID id = idOf(user);
+            if (id != null && logins.isActive(id)) {
+                current.setAttribute(USER, user);
+            }
+        }
+        return current.getAttribute(USER) instanceof Authentication user ? user : null;
+    }
+
+    private @Nullable Authentication userOfCookie() {
+        String text = cookies.readSigned(PURPOSE, Logins.LIFETIME);
+        // The cookie of an earlier version begins with a role instead
+        if (text == null || !text.matches("(?s)[-0-9a-f]{36} .*")) {
             return null;
         }
-        String[] rolesAndName = login.split(" ", 2);
-        return UsernamePasswordAuthenticationToken.authenticated(
-                rolesAndName[1], null, AuthorityUtils.commaSeparatedStringToAuthorityList(rolesAndName[0]));
+        String[] idRolesAndName = text.split(" ", 3);
+        UsernamePasswordAuthenticationToken user = UsernamePasswordAuthenticationToken.authenticated(
+                idRolesAndName[2], null, AuthorityUtils.commaSeparatedStringToAuthorityList(idRolesAndName[1]));
+        user.setDetails(UUID.fromString(idRolesAndName[0]));
+        return user;
+    }
+
+    /** Returns the id of the login, or null if this user does not come from a cookie. */
+    static @Nullable UUID idOf(@Nullable Principal user) {
+        return user instanceof Authentication login && login.getDetails() instanceof UUID id ? id : null;
     }
 
     @Override
@@ -43,14 +72,19 @@ record LoginCookies(Cookies cookies) implements SecurityContextRepository {
         return context;
     }
 
+    /** Spring calls this at a login and at a logout. Both end the login that the browser had before. */
     @Override
     public void saveContext(SecurityContext context, HttpServletRequest request, HttpServletResponse response) {
+        UUID former = idOf(userOfCookie());
+        if (former != null) {
+            logins.end(former);
+        }
         Authentication user = context.getAuthentication();
         if (user == null) {
             cookies.delete(PURPOSE);
         } else {
             String roles = String.join(",", AuthorityUtils.authorityListToSet(user.getAuthorities()));
-            cookies.sendSigned(PURPOSE, roles + " " + user.getName(), LIFETIME);
+            cookies.sendSigned(PURPOSE, logins.begin() + " " + roles + " " + user.getName(), Logins.LIFETIME);
         }
     }
 

@@ -8,13 +8,13 @@ import java.util.stream.Stream;
 import org.springframework.security.core.GrantedAuthority;
 import org.springframework.security.core.authority.AuthorityUtils;
 
-/** What a user may do beyond reading pages and API. Each role includes those after it. */
+/** What a user may do. Each role includes those after it. */
 public enum Role {
     /** Changes everything, and reads all endpoints of the actuator. */
     DISPATCHER,
-    /** Reads the audit trail. */
+    /** Reads the pages, the API and the audit trail. */
     VIEWER,
-    /** Reads metrics, details of the health and the SBOM. */
+    /** Reads metrics, centers, details of the health and the SBOM. */
     MONITOR;
 
     String authority() {

@@ -1,10 +1,13 @@
 package dev.dispatch.center.web.security;
 
+import static org.springframework.security.authorization.SingleResultAuthorizationManager.permitAll;
+
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.web.RequestAuditor;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.worker.WorkersUnavailableException;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.FilterChain;
@@ -16,6 +19,8 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.security.autoconfigure.actuate.web.servlet.EndpointRequest;
 import org.springframework.boot.security.oauth2.server.resource.autoconfigure.OAuth2ResourceServerProperties;
@@ -30,6 +35,8 @@ import org.springframework.security.access.hierarchicalroles.RoleHierarchy;
 import org.springframework.security.access.hierarchicalroles.RoleHierarchyImpl;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.authentication.event.AuthenticationFailureBadCredentialsEvent;
+import org.springframework.security.authorization.AuthorityAuthorizationManager;
+import org.springframework.security.authorization.AuthorizationManager;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.config.annotation.web.configurers.AbstractHttpConfigurer;
 import org.springframework.security.config.annotation.web.configurers.AuthorizeHttpRequestsConfigurer;
@@ -48,6 +55,7 @@ import org.springframework.security.oauth2.jwt.JwtDecoder;
 import org.springframework.security.oauth2.server.resource.web.authentication.BearerTokenAuthenticationFilter;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
 import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.security.web.access.intercept.RequestAuthorizationContext;
 import org.springframework.security.web.authentication.session.NullAuthenticatedSessionStrategy;
 import org.springframework.security.web.context.SecurityContextHolderFilter;
 import org.springframework.security.web.csrf.CsrfException;
@@ -55,14 +63,17 @@ import org.springframework.security.web.csrf.CsrfFilter;
 import org.springframework.security.web.csrf.MissingCsrfTokenException;
 import org.springframework.security.web.firewall.HttpFirewall;
 import org.springframework.security.web.firewall.StrictHttpFirewall;
+import org.springframework.security.web.servlet.util.matcher.PathPatternRequestMatcher;
 import org.springframework.security.web.util.matcher.AndRequestMatcher;
 import org.springframework.security.web.util.matcher.NegatedRequestMatcher;
+import org.springframework.security.web.util.matcher.OrRequestMatcher;
 import org.springframework.security.web.util.matcher.RequestMatcher;
 import org.springframework.web.filter.RequestContextFilter;
 
 /**
- * Lets everybody read heroes, centers and events; with a password set, only a {@link Role#DISPATCHER} may change
- * anything. The server keeps no sessions, so that every center accepts the forms and logins of every other.
+ * Decides who may do what. Without a password, everybody may do everything. With one, reading needs a
+ * {@link Role#VIEWER}, and a change needs a {@link Role#DISPATCHER}. There are no HTTP sessions, so that every center
+ * accepts the forms and logins of every other.
  *
  * <p>The content security policy allows only the center's own scripts, and no frames. A center also bounds the size of
  * requests, and disconnects stalled clients. Requests for pages beyond the first 1,000 heroes run one at a time, so
@@ -71,6 +82,14 @@ import org.springframework.web.filter.RequestContextFilter;
 @Configuration(proxyBeanMethods = false)
 class SecurityConfiguration {
     private static final RequestMatcher READ = new NegatedRequestMatcher(CsrfFilter.DEFAULT_CSRF_MATCHER);
+
+    /** The login page and the files that it needs. */
+    private static final String[] LOGIN_PAGE = {"/login", "/*.css", "/*.svg", "/js/**", "/webjars/**"};
+
+    /** A page asks whether a center answers. That controller checks the login itself, to add the headers of CORS. */
+    private static final RequestMatcher PRESENCE =
+            request -> request.getRequestURI().equals("/ws") && request.getHeader(HttpHeaders.UPGRADE) == null;
+
     private static final Authentication MONITOR = UsernamePasswordAuthenticationToken.authenticated(
             "monitor", null, AuthorityUtils.createAuthorityList(Role.MONITOR.authority()));
 
@@ -126,7 +145,7 @@ class SecurityConfiguration {
     @Bean
     @Order(1)
     SecurityFilterChain apiSecurity(HttpSecurity http) {
-        secure(http.securityMatchers(api -> api.requestMatchers("/api/**", "/actuator/**")
+        secure(http.securityMatchers(api -> api.requestMatchers("/api/**", "/actuator/**", "/v3/api-docs*/**")
                         .requestMatchers(EndpointRequest.toAnyEndpoint())))
                 .csrf(AbstractHttpConfigurer::disable) // HostAndOriginFilter rejects requests of other sites
                 .headers(headers -> headers.contentSecurityPolicy(
@@ -202,16 +221,34 @@ class SecurityConfiguration {
                 .addFilterBefore(origins, CsrfFilter.class)
                 .addFilterBefore(new ParameterFilter(), CsrfFilter.class)
                 .addFilterBefore(throttle, CsrfFilter.class)
-                .addFilterAfter(audit, SecurityContextHolderFilter.class);
+                .addFilterAfter(audit, SecurityContextHolderFilter.class)
+                .addFilterAfter(SecurityConfiguration::reportUnavailable, SecurityContextHolderFilter.class);
     }
 
-    private static void requireRoles(
+    /** Filters begin, check and end logins. Their failures do not reach the exception handlers of the controllers. */
+    private static void reportUnavailable(ServletRequest request, ServletResponse response, FilterChain chain)
+            throws IOException, ServletException {
+        try {
+            chain.doFilter(request, response);
+        } catch (WorkersUnavailableException e) {
+            HttpServletResponse http = (HttpServletResponse) response;
+            http.setHeader(HttpHeaders.RETRY_AFTER, "1");
+            http.sendError(HttpStatus.SERVICE_UNAVAILABLE.value(), e.getMessage());
+        }
+    }
+
+    private void requireRoles(
             AuthorizeHttpRequestsConfigurer<HttpSecurity>.AuthorizationManagerRequestMatcherRegistry requests) {
+        boolean isOpen = settings.reading().open();
         requests.dispatcherTypeMatchers(DispatcherType.ERROR)
                 .permitAll()
                 // health hides its details from requests without a role
-                .requestMatchers(reads("health", "info", "centers"))
+                .requestMatchers(reads("health"), new AndRequestMatcher(READ, PRESENCE))
                 .permitAll()
+                .requestMatchers(readsPaths("/livez", "/readyz"), readsPaths(LOGIN_PAGE))
+                .permitAll()
+                .requestMatchers(reads("info", "centers"), new AndRequestMatcher(READ, EndpointRequest.toLinks()))
+                .access(isOpen ? permitAll() : hasRole(Role.MONITOR))
                 .requestMatchers(reads("metrics", "prometheus", "sbom"))
                 .hasRole(Role.MONITOR.name())
                 .requestMatchers(reads("auditevents"))
@@ -222,9 +259,24 @@ class SecurityConfiguration {
                 .requestMatchers(EndpointRequest.toAnyEndpoint().excludingLinks())
                 .hasRole(Role.DISPATCHER.name())
                 .requestMatchers(READ)
-                .permitAll()
+                .access(isOpen ? permitAll() : hasRole(Role.VIEWER))
                 .anyRequest()
                 .hasRole(Role.DISPATCHER.name());
+    }
+
+    private static AuthorizationManager<RequestAuthorizationContext> hasRole(Role role) {
+        AuthorityAuthorizationManager<RequestAuthorizationContext> check =
+                AuthorityAuthorizationManager.hasRole(role.name());
+        check.setRoleHierarchy(roles());
+        return check;
+    }
+
+    private static RequestMatcher readsPaths(String... patterns) {
+        return new AndRequestMatcher(
+                READ,
+                new OrRequestMatcher(Stream.of(patterns)
+                        .<RequestMatcher>map(PathPatternRequestMatcher::pathPattern)
+                        .toList()));
     }
 
     private static RequestMatcher reads(String... endpoints) {
@@ -235,7 +287,7 @@ class SecurityConfiguration {
      * Asks for HTTP Basic; scripts get an unknown scheme, so that the browser shows no dialog of its own over the page.
      */
     private static void askForPassword(
-            HttpServletRequest request, HttpServletResponse response, AuthenticationException exception)
+            HttpServletRequest request, HttpServletResponse response, @Nullable AuthenticationException exception)
             throws IOException {
         boolean script = "empty".equals(request.getHeader("Sec-Fetch-Dest"));
         response.setHeader(
@@ -257,10 +309,16 @@ class SecurityConfiguration {
                 HttpStatus.UNAUTHORIZED.value(), "The bearer token is not valid. The audit trail has the reason.");
     }
 
-    /** Refuses a request of a user who may only look, or a form without its token. */
+    /** Refuses a request of a user who lacks the role, or a form without its token. */
     private static void deny(HttpServletRequest request, HttpServletResponse response, AccessDeniedException denied)
             throws IOException {
-        String reason = request.getRemoteUser() + " may not do this; it needs the role dispatcher";
+        if (MONITOR.equals(SecurityContextHolder.getContext().getAuthentication())) {
+            askForPassword(request, response, null); // monitoring is open, and this client has not logged in
+            return;
+        }
+        boolean isApiRead = READ.matches(request) && request.getRequestURI().startsWith("/api/");
+        String reason = request.getRemoteUser() + " may not do this; it needs the role "
+                + (isApiRead ? "viewer" : "dispatcher");
         if (denied instanceof MissingCsrfTokenException) {
             reason = "The browser did not return the cookie of this page. Go back, reload the page and try again."
                     + " If this message appears again, allow cookies for this site in the browser."

@@ -27,6 +27,7 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.test.context.TestPropertySource;
 import org.springframework.web.bind.annotation.RequestMethod;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
@@ -34,6 +35,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 import tools.jackson.databind.JsonNode;
 
 /** Who did what at a center with a password, and who may read that. */
+@TestPropertySource(properties = LoginCenterTest.OPEN_READING)
 class AuditTests extends LoginCenterTest {
     private static final String UNKNOWN = "00000000-0000-0000-0000-000000000000";
     private static final Pattern PLAN = Pattern.compile("/terminations/([0-9a-f-]{36})/undo");
@@ -110,7 +112,7 @@ class AuditTests extends LoginCenterTest {
         HttpResponse<String> refused = visitor.page("/audit?events=ENLISTED");
         assertThat(refused.statusCode()).isEqualTo(303);
         assertThat(visitor.page(location(refused)).body())
-                .contains("Log in to see the audit trail.", "value=\"/audit?events=ENLISTED\"")
+                .contains("Log in to see this page.", "value=\"/audit?events=ENLISTED\"")
                 .doesNotContain("href=\"/audit\"");
         api("POST", "/api/heroes", "{\"name\": \"" + name + "\"}");
 

@@ -22,7 +22,7 @@ import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.util.ReflectionTestUtils;
 import tools.jackson.databind.JsonNode;
 
-/** One center with all ways to log in, and behind a trusted proxy. All subclasses share it. */
+/** One center with all ways to log in, and behind a trusted proxy. Subclasses with the same settings share it. */
 @SpringBootTest(
         webEnvironment = WebEnvironment.RANDOM_PORT,
         properties = {
@@ -39,6 +39,9 @@ abstract class LoginCenterTest {
     static final String PASSWORD = "correct horse battery";
     /** With characters that other bearer tokens cannot have. */
     static final String TOKEN = "token,of(prometheus)!";
+
+    /** For tests of what guests may do. */
+    static final String OPEN_READING = "dispatch.reading.open=true";
 
     static final String WITH_PASSWORD = basic("dispatcher:" + PASSWORD);
 

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.net.http.HttpResponse;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,13 +18,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.test.context.TestPropertySource;
 
-/** Access to a center with a password. */
+/** Access to a center with a password, which everybody may read. */
+@TestPropertySource(properties = LoginCenterTest.OPEN_READING)
 class LoginTests extends LoginCenterTest {
     private static final String WRONG = "correct horse batter";
 
     @Test
-    void readingNeedsNoLogin() {
+    void openReadingNeedsNoLogin() {
         for (String path : new String[] {
             "/",
             "/login",
@@ -196,8 +199,8 @@ class LoginTests extends LoginCenterTest {
 
             assertThat(there.page("/").body()).contains("Logged in as dispatcher.", "Log out");
             assertThat(visitor.page("/").body()).contains("Logged in as dispatcher.", "Log out");
-            there.form("/logout", Map.of());
-            assertThat(there.page("/").body()).contains("Logged out.", "href=\"/login\"");
+            HttpResponse<String> loggedOut = there.form("/logout", Map.of());
+            assertThat(there.page(location(loggedOut)).body()).contains("Logged out.", "href=\"/login\"");
             assertThat(visitor.page("/").body()).contains("Log out");
 
             assertMonitoringIsOpen(there);
@@ -211,8 +214,9 @@ class LoginTests extends LoginCenterTest {
         for (String[] headers : new String[][] {{}, token}) {
             assertThat(visitor.get("/actuator/metrics", headers).statusCode()).isEqualTo(200);
             assertThat(visitor.get("/actuator/health", headers).body()).contains("Gotham");
-            assertThat(visitor.get("/actuator/auditevents", headers).statusCode())
-                    .isEqualTo(403);
+            for (String closed : List.of("/actuator/auditevents", "/api/heroes")) {
+                assertThat(visitor.get(closed, headers).statusCode()).isEqualTo(headers.length == 0 ? 401 : 403);
+            }
         }
     }
 

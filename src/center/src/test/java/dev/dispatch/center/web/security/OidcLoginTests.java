@@ -24,10 +24,12 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.test.context.TestPropertySource;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 
 /** Logins by an identity provider. */
+@TestPropertySource(properties = LoginCenterTest.OPEN_READING)
 class OidcLoginTests extends LoginCenterTest {
     private static final String LINK = "/oauth2/authorization/castle";
     private static final String WITH_USERNAME = "/oauth2/authorization/tower";

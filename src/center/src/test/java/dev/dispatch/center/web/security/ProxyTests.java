@@ -43,10 +43,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
+import org.springframework.test.context.TestPropertySource;
 
 /** A center behind a real nginx, with the recipe of docs/center/security.md and with mistakes in it. */
 @EnabledIf(value = "dev.dispatch.testing.Nginx#isInstalled", disabledReason = "Needs nginx, such as Debian's package")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestPropertySource(properties = LoginCenterTest.OPEN_READING)
 class ProxyTests extends LoginCenterTest {
     private static final Pattern RECIPE = Pattern.compile("(?s)```nginx\n(.*?)```");
 

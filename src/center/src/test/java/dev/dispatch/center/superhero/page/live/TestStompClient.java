@@ -17,31 +17,37 @@ import org.springframework.messaging.simp.stomp.StompFrameHandler;
 import org.springframework.messaging.simp.stomp.StompHeaders;
 import org.springframework.messaging.simp.stomp.StompSession;
 import org.springframework.messaging.simp.stomp.StompSessionHandlerAdapter;
+import org.springframework.web.socket.WebSocketHttpHeaders;
 import org.springframework.web.socket.client.standard.StandardWebSocketClient;
 import org.springframework.web.socket.messaging.WebSocketStompClient;
 
 /** A STOMP client that keeps what it receives. */
-class TestStompClient extends StompSessionHandlerAdapter implements AutoCloseable {
+public class TestStompClient extends StompSessionHandlerAdapter implements AutoCloseable {
     private static final int MAX_PUSH = 1024 * 1024;
 
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
     private final StompSession session;
 
-    TestStompClient(int port) {
+    /** {@code headers} are the names and values of further headers of the handshake. */
+    public TestStompClient(int port, String... headers) {
+        WebSocketHttpHeaders handshake = new WebSocketHttpHeaders();
+        for (int i = 0; i < headers.length; i += 2) {
+            handshake.add(headers[i], headers[i + 1]);
+        }
         WebSocketContainer container = ContainerProvider.getWebSocketContainer();
         container.setDefaultMaxTextMessageBufferSize(MAX_PUSH);
         container.setDefaultMaxBinaryMessageBufferSize(MAX_PUSH);
         WebSocketStompClient client = new WebSocketStompClient(new StandardWebSocketClient(container));
         client.setInboundMessageSizeLimit(MAX_PUSH);
         try {
-            session =
-                    client.connectAsync("ws://localhost:" + port + "/ws", this).get(30, TimeUnit.SECONDS);
+            session = client.connectAsync("ws://localhost:" + port + "/ws", handshake, this)
+                    .get(30, TimeUnit.SECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
             throw new AssertionError("No connection", e);
         }
     }
 
-    StompSession session() {
+    public StompSession session() {
         return session;
     }
 
@@ -50,7 +56,7 @@ class TestStompClient extends StompSessionHandlerAdapter implements AutoCloseabl
         return errors;
     }
 
-    Pushes subscribe(String topic) {
+    public Pushes subscribe(String topic) {
         Pushes pushes = new Pushes();
         session.subscribe(topic, pushes);
         return pushes;
@@ -97,14 +103,14 @@ class TestStompClient extends StompSessionHandlerAdapter implements AutoCloseabl
     }
 
     /** The pushes to one topic. */
-    record Pushes(BlockingQueue<String> received) implements StompFrameHandler {
+    public record Pushes(BlockingQueue<String> received) implements StompFrameHandler {
         Pushes() {
             this(new LinkedBlockingQueue<>());
         }
 
         /** The next push, or null if none arrives within 30 seconds. */
         @Nullable
-        String next() throws InterruptedException {
+        public String next() throws InterruptedException {
             return received.poll(30, TimeUnit.SECONDS);
         }
 

@@ -1,0 +1,102 @@
+package dev.dispatch.center.cluster;
+
+import com.hazelcast.config.MapConfig;
+import com.hazelcast.config.MergePolicyConfig;
+import com.hazelcast.core.HazelcastException;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.map.IMap;
+import com.hazelcast.partition.NoDataMemberInClusterException;
+import com.hazelcast.spi.merge.ExpirationTimeMergePolicy;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.retry.RetryException;
+import org.springframework.core.retry.RetryPolicy;
+import org.springframework.core.retry.RetryTemplate;
+import org.springframework.stereotype.Component;
+
+/**
+ * The logins of browsers, which all centers share in memory. Thread-safe.
+ *
+ * <p>A login counts only while it is listed here. So nothing has to be stored: a full stop ends all logins, and no loss
+ * of data can undo a logout. Each method throws {@link WorkersUnavailableException} if the cluster does not answer.
+ */
+@Component
+public class Logins {
+    public static final Duration LIFETIME = Duration.ofDays(1);
+
+    private static final String MAP = "logins";
+
+    /** Covers a failover, which interrupts the operations that are under way. */
+    private static final RetryTemplate RETRIES = new RetryTemplate(RetryPolicy.builder()
+            .includes(HazelcastException.class)
+            .excludes(NoDataMemberInClusterException.class)
+            .maxRetries(Long.MAX_VALUE)
+            .delay(Duration.ofMillis(100))
+            .timeout(Duration.ofSeconds(10))
+            .build());
+
+    /** True for an active login, and false for the tombstone of an ended one. */
+    private final IMap<UUID, Boolean> logins;
+
+    Logins(HazelcastInstance hazelcast) {
+        logins = hazelcast.getMap(MAP);
+    }
+
+    /** Up to seven centers have a replica, and check a login without a call to another center. */
+    static MapConfig mapConfig() {
+        return new MapConfig(MAP)
+                .setBackupCount(MapConfig.MAX_BACKUP_COUNT)
+                .setReadBackupData(true)
+                .setMergePolicyConfig(new MergePolicyConfig().setPolicy(ExpirationTimeMergePolicy.class.getName()))
+                .setPerEntryStatsEnabled(true); // the merge policy needs them
+    }
+
+    /** Begins a login, and returns its id. */
+    public UUID begin() {
+        UUID id = UUID.randomUUID();
+        set(id, true, LIFETIME);
+        return id;
+    }
+
+    /** Ends a login. When this method returns, no center of the cluster accepts that login any more. */
+    public void end(UUID id) {
+        // The tombstone expires later than the login, so it wins the merge after a split brain
+        set(id, false, LIFETIME.multipliedBy(2));
+    }
+
+    public boolean isActive(UUID id) {
+        return Boolean.TRUE.equals(call(() -> {
+            try {
+                return logins.get(id);
+            } catch (NoDataMemberInClusterException e) {
+                return false; // the logins are lost with the last active center
+            }
+        }));
+    }
+
+    private void set(UUID id, boolean isActive, Duration lifetime) {
+        call(() -> logins.put(id, isActive, lifetime.toSeconds(), TimeUnit.SECONDS));
+    }
+
+    private static @Nullable Boolean call(Supplier<@Nullable Boolean> operation) {
+        try {
+            return RETRIES.<@Nullable Boolean>execute(operation::get);
+        } catch (RetryException e) {
+            throw new WorkersUnavailableException(reason(e.getCause()), e);
+        }
+    }
+
+    private static String reason(Throwable failure) {
+        if (failure instanceof NoDataMemberInClusterException) {
+            return "Logins need an active center; start one, or resume one by the API or with bin/cluster resume";
+        }
+        return failure instanceof HazelcastInstanceNotActiveException
+                ? "This center is shutting down; try another one"
+                : "The cluster did not answer in time; try again";
+    }
+}
