@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * oldest member takes its place.
  *
  * <p>Hazelcast 5.7 ignores failed connection attempts that were made to transmit a packet, and makes one attempt at a
- * time. So a busy cluster may suspect a host whose address has vanished only at the heartbeat timeout.
+ * time. On a busy cluster, it can therefore miss a host whose address has vanished, until the heartbeat timeout.
  * {@code hazelcast.connection.monitor.max.faults=0} would also suspect a live member whose connection breaks.
  */
 record LostConnectionListener(Node node, Predicate<Address> probe) implements ConnectionListener<ServerConnection> {
