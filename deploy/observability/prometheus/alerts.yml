@@ -46,7 +46,7 @@ groups:
         expr: min(dispatch_store_safe and on (job, instance) dispatch_center) == 0 # applications have this gauge too
         for: 30s
         annotations:
-          summary: The store does not take all changes; superheroes are lost if all centers stop
+          summary: The store does not take all changes; requests to create or terminate superheroes can fail
 
       - alert: TurnsLate
         expr: histogram_quantile(0.99, sum by (le) (rate(dispatch_turn_lateness_seconds_bucket[1m]))) > 0.5

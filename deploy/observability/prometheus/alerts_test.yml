@@ -159,7 +159,7 @@ tests:
         eval_time: 1m45s
         exp_alerts:
           - exp_annotations:
-              summary: The store does not take all changes; superheroes are lost if all centers stop
+              summary: The store does not take all changes; requests to create or terminate superheroes can fail
 
   - name: 5 % of turns are late
     interval: 5s

@@ -5,7 +5,10 @@ import dev.dispatch.center.web.Cookies;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.security.Principal;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.core.Authentication;
@@ -25,6 +28,7 @@ import org.springframework.stereotype.Component;
 @Component
 record LoginCookies(Cookies cookies, Logins logins, HttpServletRequest current) implements SecurityContextRepository {
     private static final String PURPOSE = "login";
+    private static final Pattern FORMAT = Pattern.compile("(?s)(?<id>[-0-9a-f]{36}) (?<roles>\\S*) (?<name>.*)");
 
     /** The attribute of a request with its user, or with {@code false} if it has none. */
     private static final String USER = LoginCookies.class.getName() + ".user";
@@ -47,15 +51,13 @@ record LoginCookies(Cookies cookies, Logins logins, HttpServletRequest current) 
     }
 
     private @Nullable Authentication userOfCookie() {
-        String text = cookies.readSigned(PURPOSE, Logins.LIFETIME);
-        // The cookie of an earlier version begins with a role instead
-        if (text == null || !text.matches("(?s)[-0-9a-f]{36} .*")) {
+        Matcher text = FORMAT.matcher(Objects.requireNonNullElse(cookies.readSigned(PURPOSE, Logins.LIFETIME), ""));
+        if (!text.matches()) {
             return null;
         }
-        String[] idRolesAndName = text.split(" ", 3);
         UsernamePasswordAuthenticationToken user = UsernamePasswordAuthenticationToken.authenticated(
-                idRolesAndName[2], null, AuthorityUtils.commaSeparatedStringToAuthorityList(idRolesAndName[1]));
-        user.setDetails(UUID.fromString(idRolesAndName[0]));
+                text.group("name"), null, AuthorityUtils.commaSeparatedStringToAuthorityList(text.group("roles")));
+        user.setDetails(UUID.fromString(text.group("id")));
         return user;
     }
 

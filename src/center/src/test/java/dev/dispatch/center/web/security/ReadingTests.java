@@ -6,7 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.superhero.page.live.TestStompClient;
 import dev.dispatch.center.web.Visitor;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -89,10 +93,14 @@ class ReadingTests extends LoginCenterTest {
     }
 
     @Test
-    void webSocketNeedsALogin() {
+    void webSocketNeedsALogin() throws Exception {
         assertThatThrownBy(() -> new TestStompClient(port).close()).hasStackTraceContaining("401");
         // A page that has failed over must be able to read the status
-        HttpResponse<String> presence = visitor.get("/ws", "Origin", "https://localhost:" + port);
+        HttpRequest question = HttpRequest.newBuilder(URI.create(visitor.origin() + "/ws"))
+                .version(HttpClient.Version.HTTP_1_1) // which sends no header Upgrade
+                .header("Origin", "https://localhost:" + port)
+                .build();
+        HttpResponse<Void> presence = HttpClient.newHttpClient().send(question, BodyHandlers.discarding());
         assertThat(presence.statusCode()).isEqualTo(401);
         assertThat(presence.headers().firstValue("Access-Control-Allow-Origin")).isPresent();
     }

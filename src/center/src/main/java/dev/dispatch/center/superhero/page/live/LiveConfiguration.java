@@ -30,6 +30,7 @@ import org.springframework.web.socket.config.annotation.StompEndpointRegistry;
 import org.springframework.web.socket.config.annotation.WebSocketMessageBrokerConfigurer;
 import org.springframework.web.socket.config.annotation.WebSocketTransportRegistration;
 import org.springframework.web.socket.handler.WebSocketHandlerDecorator;
+import org.springframework.web.socket.handler.WebSocketSessionDecorator;
 
 /** STOMP over WebSocket at {@code /ws}. */
 @Configuration(proxyBeanMethods = false)
@@ -121,7 +122,8 @@ record LiveConfiguration(
         return new WebSocketHandlerDecorator(handler) {
             @Override
             public void afterConnectionEstablished(WebSocketSession session) throws Exception {
-                Session connection = ((NativeWebSocketSession) session).getNativeSession(Session.class);
+                NativeWebSocketSession socket = (NativeWebSocketSession) WebSocketSessionDecorator.unwrap(session);
+                Session connection = socket.getNativeSession(Session.class);
                 if (connection != null) {
                     connection.getUserProperties().put(Constants.BLOCKING_SEND_TIMEOUT_PROPERTY, SEND_TIME_MILLIS);
                 }
