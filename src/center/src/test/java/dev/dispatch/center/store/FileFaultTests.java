@@ -55,8 +55,7 @@ class FileFaultTests {
     void changesAreSavedWhenTheFileCanBeWrittenAgain() throws IOException, SQLException {
         TestCenter gotham = cluster.start("Gotham");
         waitShortlyForOthers(gotham.bean(ConnectionPool.class));
-        assertThat(gotham.registry().count()).isZero();
-        cluster.beat();
+        RunningStore.beatWhenLoaded(cluster);
         gotham.enlist("Batman");
         RunningStore.awaitSaved(cluster);
 

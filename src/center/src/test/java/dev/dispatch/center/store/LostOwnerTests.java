@@ -47,6 +47,7 @@ class LostOwnerTests {
         TestCenter gotham = cluster.start("Gotham");
         TestCenter metropolis = cluster.start("Metropolis");
         cluster.awaitSize(2);
+        RunningStore.beatWhenLoaded(cluster);
         Rosters rosters = gotham.bean(Rosters.class);
         List<String> names = IntStream.range(0, 100)
                 .mapToObj(number -> "Hero " + number)

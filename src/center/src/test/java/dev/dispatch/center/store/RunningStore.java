@@ -18,6 +18,12 @@ final class RunningStore {
 
     private RunningStore() {}
 
+    /** Lets the centers of a new cluster confirm changes. A center saves a roster only after its first beat. */
+    static void beatWhenLoaded(TestCluster cluster) {
+        assertThat(cluster.centers().get(0).registry().count()).isZero();
+        cluster.patrol(Duration.ZERO);
+    }
+
     /**
      * Waits until the heroes of the cluster, and no others, live in the store, and it knows that the cluster is alive.
      */

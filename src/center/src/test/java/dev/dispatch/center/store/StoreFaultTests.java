@@ -81,7 +81,7 @@ class StoreFaultTests {
     /** Somebody has put another database in the place of the old one. */
     @Test
     void oldestCenterKeepsHeroesThatNoOtherCenterHas() {
-        TestCenter gotham = cluster.start("Gotham");
+        TestCenter gotham = startSaving();
         gotham.enlist("Batman");
         RunningStore.awaitSaved(cluster);
         // This stop is a crash, so the restart empties an unlogged table before any center can connect
@@ -106,7 +106,7 @@ class StoreFaultTests {
 
     @Test
     void runsAndHeroesAreSavedAgainWhenAllTablesAreDropped() {
-        TestCenter gotham = cluster.start("Gotham");
+        TestCenter gotham = startSaving();
         gotham.registry().enlist(100);
         RunningStore.awaitSaved(cluster);
 
@@ -117,7 +117,7 @@ class StoreFaultTests {
 
     @Test
     void changesAreRefusedDuringAnOutageButAPlannedTerminationTakesEffect() {
-        TestCenter gotham = cluster.start("Gotham");
+        TestCenter gotham = startSaving();
         gotham.enlist("Batman", "Joker");
         HeroRegistry registry = gotham.registry();
         PlannedTerminations terminations = gotham.bean(PlannedTerminations.class);
@@ -191,6 +191,12 @@ class StoreFaultTests {
         assertThat(stop).succeedsWithin(PatientWaits.LIMIT);
         TestCenter again = cluster.start("Gotham");
         assertThat(again.registry().count()).isEqualTo(3_304);
+    }
+
+    private TestCenter startSaving() {
+        TestCenter gotham = cluster.start("Gotham");
+        RunningStore.beatWhenLoaded(cluster);
+        return gotham;
     }
 
     private void killServerWhileHeroesAreSaved(TestCenter center) throws Exception {
