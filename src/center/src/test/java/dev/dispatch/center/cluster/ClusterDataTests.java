@@ -20,7 +20,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Slow
 class ClusterDataTests {
     /** With a few entries, these always have the maximum of backups. */
-    private static final Set<String> SMALL = Set.of("cities", "claim-versions", "shutdowns", "runs", "logins", "default");
+    private static final Set<String> SMALL =
+            Set.of("cities", "claim-versions", "shutdowns", "runs", "logins", "default");
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster("dispatch.cluster.backups=2");

@@ -40,9 +40,11 @@ class ColdStartTests {
     private final Path file = folder.resolve(System.nanoTime() + ".db");
 
     @RegisterExtension
-    final TestCluster cluster = new TestCluster("dispatch.store.type=sqlite", "dispatch.store.file=" + file,
-// A center saves a roster only after a beat, and these tests beat after their changes
-"dispatch.store.acknowledge=memory");
+    final TestCluster cluster = new TestCluster(
+            "dispatch.store.type=sqlite",
+            "dispatch.store.file=" + file,
+            // A center saves a roster only after a beat, and these tests beat after their changes
+            "dispatch.store.acknowledge=memory");
 
     @Test
     void drainedCenterRestoresTheHeroesWhenItIsResumedAfterTheLastActiveOneIsLost() {
