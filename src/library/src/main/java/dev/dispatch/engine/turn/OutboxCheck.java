@@ -30,7 +30,9 @@ final class OutboxCheck {
     /** Begins the check for a worker that was just handed out. Returns null if its attempt needs none. */
     static @Nullable OutboxCheck begin(
             WorkerKind<?> kind, WorkerSnapshot worker, StoredOutbox outbox, Committer committer) {
-        return kind.receives() && !WorkerEntry.of(worker).isReceiving() && Cutoff.isNextTurnOf(worker)
+        // A worker that polls with turn.next has no deadline to miss, so it is spared a lookup for each turn
+        boolean mayHaveDeadline = kind.receives() || Cutoff.isAtItsTime(worker);
+        return mayHaveDeadline && !WorkerEntry.of(worker).isReceiving() && Cutoff.isNextTurnOf(worker)
                 ? new OutboxCheck(kind, worker, outbox, committer)
                 : null;
     }

@@ -12,13 +12,18 @@ import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,13 +60,30 @@ class DeadlineTests {
         }
     }
 
+    /** No receiver. */
+    static class Reminders implements Worker<Order> {
+        final Queue<String> sent = new ConcurrentLinkedQueue<>();
+
+        @Override
+        public Order turn(Order order, Turn turn) {
+            sent.add(turn.name());
+            turn.finish();
+            return order;
+        }
+
+        @Override
+        public Schedule schedule(Order order) {
+            return Schedule.at(order.deadline());
+        }
+    }
+
     private ApplicationContext start() {
         return CounterApplication.in(dispatch)
                 .beans(context -> context.registerBean("orders", Orders.class))
+                .beans(context -> context.registerBean("reminders", Reminders.class))
                 .run("--dispatch.workers.orders.max-messages=10");
     }
 
-    /** A slow machine commits after the deadline, and then proves nothing. So the test goes on with more time. */
     @ParameterizedTest
     @CsvSource({"1, 10000, 1", "2, 3000, 1", "1, 3, 100"})
     void ordersThatOneTransactionPaysJustInTimeDoNotExpire(int instances, int count, int installments) {
@@ -70,35 +92,59 @@ class DeadlineTests {
                 .toList()
                 .get(0);
         Workers<Order> orders = workers(instance, "orders");
-        List<String> names =
-                IntStream.range(0, count).mapToObj(number -> "Order " + number).toList();
 
-        for (int seconds = 5; !payInTime(instance, names, installments, seconds); seconds *= 2) {
-            names.forEach(name -> orders.onCommit().terminate(name));
-            orders.terminate("Unpaid");
-            await().until(() -> orders.stream().findAny().isEmpty());
-        }
+        commitJustInTime(instance, orders, count, installments, name -> {
+            for (int paid = 0; paid < installments; paid++) {
+                orders.onCommit().send(name, new Payment());
+            }
+        });
 
         await().pollInterval(Duration.ofSeconds(1))
                 .until(() -> orders.stream().noneMatch(order -> order.state().isOpen()));
         assertThat(orders.stream().filter(order -> order.state().isExpired()).map(Status::name))
-                .hasSize(1)
-                .containsExactly("Unpaid");
+                .containsExactly("Untouched");
     }
 
-    private static boolean payInTime(ApplicationContext instance, List<String> names, int installments, int seconds) {
-        Workers<Order> orders = workers(instance, "orders");
-        Order open = new Order(Instant.now().plusSeconds(seconds), installments, false);
-        orders.enlist(names.stream().collect(Collectors.toMap(name -> name, name -> open)));
-        orders.enlist("Unpaid", open);
-        transactionsOf(instance).executeWithoutResult(status -> {
-            for (int paid = 0; paid < installments; paid++) {
-                names.forEach(name -> orders.onCommit().send(name, new Payment()));
+    @Test
+    void remindersThatOneTransactionCancelsJustInTimeAreNotSent() {
+        ApplicationContext instance = start();
+        Workers<Order> reminders = workers(instance, "reminders");
+
+        int round = commitJustInTime(instance, reminders, 10_000, 0, reminders.onCommit()::terminate);
+
+        await().pollInterval(Duration.ofSeconds(1))
+                .until(() -> reminders.stream().findAny().isEmpty());
+        assertThat(instance.getBean(Reminders.class).sent).noneMatch(name -> name.startsWith("Round " + round));
+        assertThat(instance.getBean(Reminders.class).sent).contains("Untouched");
+    }
+
+    /**
+     * Enlists workers, and changes all but one of them shortly before their deadline. A slow machine commits too late,
+     * which proves nothing. So further rounds have more time. Returns the number of the last round.
+     */
+    private static int commitJustInTime(
+            ApplicationContext instance, Workers<Order> orders, int count, int installments, Consumer<String> change) {
+        for (int round = 0; ; round++) {
+            long seconds = 5L << round;
+            Order open = new Order(Instant.now().plusSeconds(seconds), installments, false);
+            String prefix = "Round " + round + ", order ";
+            List<String> names = IntStream.range(0, count)
+                    .mapToObj(number -> prefix + number)
+                    .toList();
+            orders.enlist(names.stream().collect(Collectors.toMap(name -> name, name -> open)));
+            orders.enlist("Untouched", open);
+            transactionsOf(instance).executeWithoutResult(status -> {
+                names.forEach(change);
+                await().atMost(Duration.ofSeconds(60 + seconds))
+                        .pollInterval(Duration.ofMillis(10))
+                        .until(() -> Instant.now().plusMillis(100 * seconds).isAfter(open.deadline()));
+            });
+            if (Instant.now().isBefore(open.deadline())) {
+                return round;
             }
-            await().atMost(Duration.ofSeconds(60 + seconds))
-                    .pollInterval(Duration.ofMillis(10))
-                    .until(() -> Instant.now().plusMillis(100L * seconds).isAfter(open.deadline()));
-        });
-        return Instant.now().isBefore(open.deadline());
+            names.forEach(orders.onCommit()::terminate);
+            orders.terminate("Untouched");
+            await().until(() -> orders.stream().findAny().isEmpty());
+        }
     }
 }

@@ -34,11 +34,16 @@ public final class Cutoff {
         if (mayBePeriodic || entry.isFailing()) {
             return false;
         }
-        boolean isPlannedAt = ScheduleType.AT.isTypeOf(schedule)
-                && entry.deadline(worker.nextTurnAt()).isPlanned();
         // Each message raises the version, but leaves a time of Schedule.at as it is
-        long setAt = isPlannedAt ? worker.enlistedAt() : entry.version();
+        long setAt = isAtItsTime(worker) ? worker.enlistedAt() : entry.version();
         // A deadline is rounded up, so a turn that begins at once can be due a millisecond later
         return setAt < worker.nextTurnAt() - 1;
+    }
+
+    /** Whether the next turn is that of {@code Schedule.at}, and not one that a turn or a caller has asked for. */
+    public static boolean isAtItsTime(WorkerSnapshot worker) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        return ScheduleType.AT.isTypeOf(entry.schedule())
+                && entry.deadline(worker.nextTurnAt()).isPlanned();
     }
 }
