@@ -7,7 +7,6 @@ dispatch:
     type: ${dispatch.store:}
     # Without any setting of CenterProperties.Store, Spring would try to make one of the value of DISPATCH_STORE
     accept-rules: false
-    acknowledge: stored
     url: ${spring.datasource.url:}
     username: ${spring.datasource.username:}
     password: ${spring.datasource.password:}

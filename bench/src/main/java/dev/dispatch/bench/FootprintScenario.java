@@ -145,6 +145,7 @@ final class FootprintScenario extends Scenario {
         if (!jarsOfDispatch.isEmpty()) {
             command.addAll(List.of(
                     "--spring.main.sources=" + PACKAGE + "Counters",
+                    "--dispatch.bind-address=127.0.0.1",
                     "--dispatch.cluster.port=" + Ports.cluster(0)));
         }
         return SystemUnderTest.process(Map.of(), command.toArray(String[]::new));

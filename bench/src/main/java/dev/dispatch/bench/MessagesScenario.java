@@ -179,8 +179,8 @@ final class MessagesScenario extends Scenario {
 
         PeerSystem system(BenchContext context, int slot, PostgresqlStore database) {
             String name = "messages_" + (slot + 1);
-            JvmOptions options = JvmOptions.of("-Ddispatch.cluster.name=%s %s"
-                    .formatted(name, context.centerOptions()));
+            JvmOptions options =
+                    JvmOptions.of("-Ddispatch.cluster.name=%s %s".formatted(name, context.centerOptions()));
             context.log("%s: %s"
                     .formatted(name, isRows ? "plain rows" : "build %s, instances %d".formatted(build, instances)));
             PeerSystem system = PeerSystem.ofMessages(name, classPath, options.measurable())

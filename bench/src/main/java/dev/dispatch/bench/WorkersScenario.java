@@ -96,8 +96,7 @@ final class WorkersScenario extends Scenario {
     /** Adds the rows of each build of a peer. */
     private void measure(BenchContext context, List<Workload> workloads, Peer peer, List<Row> rows) {
         Map<String, String> builds = peer.isDispatch() ? context.workers().builds(context.project()) : Map.of("–", "");
-        JvmOptions options =
-                context.centerOptions().measurable();
+        JvmOptions options = context.centerOptions().measurable();
         builds.forEach((build, classPath) -> {
             String logName = String.join("-", shape.name(), "" + (rows.size() + 1), peer.toString());
             PeerSystem system = PeerSystem.ofWorkers(logName, workloads.get(0).encode(), classPath, options)

@@ -269,7 +269,6 @@ enum FaultScript {
             Scenario.Mode mode = fitsAllModes ? modes[random.nextInt(modes.length)] : Scenario.Mode.STORED;
             return Scenario.withMessages(mode, faults, targets, instances, random.nextBoolean() ? 2 : 20);
         }
-        // Without await-store, a call that skips the store shows as an early turn, before the crash can lose it
         return Scenario.withOneRoster(
                 this == PRIMARY_RESTARTS || this == LONG_SAVES ? Scenario.Mode.PREFER_STORED : Scenario.Mode.STORED,
                 faults,

@@ -41,7 +41,7 @@ enum PlantedBug {
     /** Compare: a roster stays although it has not passed through the stored mark. */
     COMPARE_KEEPS_STALE_ROSTER(Invariant.STORE_CATCHES_UP, FaultScript.STALE_BACKUP_TAKES_OVER, 3),
     /** Calls: a call returns before the store has it. */
-    CALL_SKIPS_STORE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.CRASH_OF_ALL, 1),
+    CALL_SKIPS_STORE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.CRASH_OF_ALL, 3),
     /** Calls: a copy of a command also runs on a later load of its roster. */
     CALL_IGNORES_LOAD(Invariant.CALL_TAKES_EFFECT_ONCE, FaultScript.RELOAD_DURING_CALLS, 2),
     /** Calls: a copy of a command also runs after its roster has forgotten the command. */

@@ -89,8 +89,10 @@ final class SaveChecker {
     void began(String name, Origin state, boolean followsTurn) {
         // A message or a row of the outbox creates a receiver without waiting
         boolean isOfCall = state.token() == null && (state.parent() != null || !SimulatedReceivers.has(name));
-        boolean callWaits =
-                world.scenario.mode() == Scenario.Mode.STORED || world.scenario.mode() == Scenario.Mode.PREFER_STORED;
+        // That planted bug must be found by its loss, which comes later than its early turn
+        boolean callWaits = world.bug != PlantedBug.CALL_SKIPS_STORE
+                && (world.scenario.mode() == Scenario.Mode.STORED
+                        || world.scenario.mode() == Scenario.Mode.PREFER_STORED);
         boolean mustWait = (followsTurn && world.scenario.settings().awaitStore())
                 || (callWaits && isOfCall && world.outageReportedAt == 0);
         world.require(Invariant.TURN_AWAITS_THE_STORE, !mustWait || stored.contains(state.stamp()), state::toString);

@@ -69,9 +69,7 @@ record Scenario(
                 mode == Mode.NO_STORE ? 0 : any(random, 0, 0, 6_000),
                 random.nextBoolean(),
                 settings(
-                        any(random, 4, 256),
-                        mode != Mode.NO_STORE && random.nextInt(5) == 0,
-                        any(random, 2, 5, 1_000)));
+                        any(random, 4, 256), mode != Mode.NO_STORE && random.nextInt(5) > 0, any(random, 2, 5, 1_000)));
     }
 
     /** The scenario of a {@link FaultScript}. */

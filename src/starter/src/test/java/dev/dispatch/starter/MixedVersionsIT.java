@@ -129,6 +129,7 @@ class MixedVersionsIT {
 
     private Program start(Path starter, int ports, String... settings) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(
+                "-Ddispatch.cluster.discovery=tcp",
                 "-cp",
                 Builds.classPath(Host.CLASSES, starter),
                 LedgerApplication.class.getName(),

@@ -21,7 +21,6 @@ class DocumentedSettingsTests {
         // From its application.yaml
         settings.put("dispatch.city", settings.remove("dispatch.instance-name"));
         settings.put("dispatch.cluster.minimum-centers", settings.remove("dispatch.cluster.minimum-instances"));
-        settings.put("dispatch.store.acknowledge", "stored");
 
         assertThat(documentedSettings("center/configuration.md")).containsExactlyInAnyOrderEntriesOf(settings);
     }

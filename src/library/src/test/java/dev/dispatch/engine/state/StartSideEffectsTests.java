@@ -638,7 +638,7 @@ class StartSideEffectsTests {
 
     private static <S> List<String> callsAtTheStart(JsonMapper.Builder mapper, Class<S> type) {
         var unused = new TestWorkers<>((state, turn) -> state, type, Instant.EPOCH, mapper.build());
-        var alsoUnused = Codecs.codec(mapper.build(), type).fingerprint();
+        assertThat(Codecs.codec(mapper.build(), type).fingerprint()).isNotEmpty();
         return calls;
     }
 }

@@ -42,7 +42,10 @@ class UnequalInstancesTests {
         script.in(dispatch).run();
         await().untilAsserted(() -> assertThat(log).containsOnlyOnce("has no Worker bean mails"));
         assertThatThrownBy(() -> script.in(dispatch)
-                        .run("--dispatch.cluster.discovery=tcp", "--dispatch.store.file=" + folder + "/a.db"))
+                        .run(
+                                "--dispatch.cluster.discovery=tcp",
+                                "--dispatch.store.type=sqlite",
+                                "--dispatch.store.file=" + folder + "/a.db"))
                 .hasRootCauseInstanceOf(StartRefusedException.class);
     }
 }

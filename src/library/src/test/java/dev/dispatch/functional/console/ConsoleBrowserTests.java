@@ -3,6 +3,7 @@ package dev.dispatch.functional.console;
 import static dev.dispatch.fixtures.DeviceApplication.CONSOLE;
 import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -26,6 +27,7 @@ import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.URI;
@@ -277,7 +279,7 @@ class ConsoleBrowserTests {
     }
 
     @Test
-    void eachPageSaysWhenCallsAreNotDurable(@TempDir Path folder) throws SQLException {
+    void eachPageSaysWhenTheStoreIsAway(@TempDir Path folder) throws SQLException {
         Path file = folder.resolve("workers.db");
         try (var stored = DeviceApplication.in(dispatch)
                         .apart()
@@ -289,12 +291,14 @@ class ConsoleBrowserTests {
             try (Connection other = DriverManager.getConnection("jdbc:sqlite:" + file + "?busy_timeout=30000");
                     Statement lock = other.createStatement()) {
                 lock.execute("BEGIN IMMEDIATE");
-                DispatchExtension.<Device>workers(stored, "devices").enlist("Ada", HEALTHY);
+                assertThatExceptionOfType(WorkersUnavailableException.class)
+                        .isThrownBy(() -> DispatchExtension.<Device>workers(stored, "devices")
+                                .enlist("Ada", HEALTHY));
 
                 browser.awaitText("#instances .store", "Away");
-                browser.awaitText("#store-away", "not durable");
+                browser.awaitText("#store-away", "Calls are refused");
                 assertThat(browser.accessibilityProblems()).isEmpty();
-                browser.show(CONSOLE + "/workers/devices").awaitText("#store-away", "not durable");
+                browser.show(CONSOLE + "/workers/devices").awaitText("#store-away", "Calls are refused");
             }
 
             browser.show(CONSOLE).awaitText("#instances .store", "Safe");

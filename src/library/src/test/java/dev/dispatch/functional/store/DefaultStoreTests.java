@@ -141,7 +141,7 @@ class DefaultStoreTests {
     }
 
     private InstanceBuilder application() {
-        return script.in(dispatch).withDefaultStore();
+        return script.in(dispatch).withDefaultStore().properties("dispatch.bind-address=127.0.0.1");
     }
 
     private InstanceBuilder withDatabase(String url) {

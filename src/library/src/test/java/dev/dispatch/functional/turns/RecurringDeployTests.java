@@ -137,6 +137,7 @@ class RecurringDeployTests {
         isAway.set(true);
         ConfigurableApplicationContext instance = start(
                 0,
+                "--dispatch.cluster.discovery=tcp", // else the start waits for the database
                 "--hanging=1d",
                 "--dispatch.recurring.hanging.timeout=50ms",
                 "--dispatch.recurring.hanging.max-attempts=1",

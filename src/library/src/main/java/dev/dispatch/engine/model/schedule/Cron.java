@@ -1,8 +1,8 @@
 package dev.dispatch.engine.model.schedule;
 
-import dev.dispatch.engine.model.value.ScheduleType;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.grid.roster.Roster;
 import java.time.Instant;
 import java.time.LocalDateTime;
