@@ -9,8 +9,9 @@ package dev.dispatch.worker;
  * milliseconds after the commit. Otherwise a callback makes it after the commit, and a crash in between loses it. If
  * that change fails, Dispatch only logs the failure. Callbacks of different transactions can overtake each other.
  *
- * <p>Without a transaction, a change is made at once; if earlier ones of its name still wait, it follows them. A
- * reactive transaction looks like none, so a method throws instead if the application has a manager for those.
+ * <p>Without a transaction, a change is made at once; if earlier ones of its name still wait, it follows them. Dispatch
+ * cannot see a reactive transaction. So if the application has a reactive transaction manager, a method throws an
+ * {@link IllegalStateException} when it finds no transaction.
  *
  * <p>A method throws an {@link IllegalArgumentException} if the name, state or message is invalid, and an
  * {@link IllegalStateException} in a read-only transaction. If the database fails, it throws Spring's

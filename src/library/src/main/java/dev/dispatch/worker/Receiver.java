@@ -20,11 +20,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A worker handles one message or one scheduled turn at a time. The one that has been due for longer goes first. A
  * failing message blocks no turn, and a failing turn blocks no message until the worker gives up.
  *
- * <p>The turn of {@link Schedule#at} follows all messages that were committed by its time, even if they arrive later.
+ * <p>The turn of {@link Schedule#at} runs after all messages that were committed by its time, even if they arrive
+ * later. But it does not wait for a message that is failing, or that waits for another version.
  *
- * <p>After a message, the next scheduled turn keeps its time, id and backoff, unless the schedule has changed or
- * {@link Turn#next} was called. So with {@link Schedule#once}, a message causes no turn. For an idle timeout, use
- * {@link Turn#next}, because {@code Schedule.at(now().plus(…))} does not count as another schedule.
+ * <p>After a message, the next scheduled turn keeps its id. It also keeps its time and backoff, unless the schedule has
+ * changed or {@link Turn#next} was called. So with {@link Schedule#once}, a message causes no turn. For an idle
+ * timeout, use {@link Turn#next}, because {@code Schedule.at(now().plus(…))} does not count as another schedule.
  *
  * <p>The start is refused if the bean does not declare {@code M}, or if {@code M} is an interface that is neither
  * sealed nor has {@code @JsonSubTypes}. It is also refused if two message classes have the same simple name, or if the

@@ -43,8 +43,8 @@ import java.lang.annotation.Target;
  * <p>Dispatch finds jobs in the declared types of the beans. If the return type of a {@code @Bean} method hides a job,
  * Dispatch refuses the bean when Spring creates it. That is at the start, unless the bean is lazy or no singleton.
  *
- * <p>A job skips a failing run when its next run would come before the retry, or else after {@code max-attempts} if
- * that is set. The job does not pause, because one bad night must not stop all later nights.
+ * <p>A job skips a failing run if its next run is due before the retry. With {@code max-attempts}, it skips the run
+ * only after that many attempts. The job does not pause, because one bad night must not stop all later nights.
  *
  * <p>To start a job of Spring Batch, make {@link Turn#id} a job parameter, and look up the last execution with these
  * parameters. If it is completed, return. If it is still running, a kill has left it behind, so pass it to

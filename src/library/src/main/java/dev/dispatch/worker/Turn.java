@@ -15,7 +15,8 @@ public interface Turn {
      * A UUID for this turn, for example for the header {@code Idempotency-Key}. It is the same in every attempt.
      *
      * <p>A scheduled turn keeps its id until it succeeds, even if an update or a message changes the state or the
-     * schedule between two attempts. Only {@link Workers#put} of another state begins another turn.
+     * schedule between two attempts. It gets a new id only if {@link Workers#put} sets another state. The run after a
+     * skipped run of a {@link Recurring} job has a new id too.
      *
      * <p>The id for a message never changes. It derives from the idempotency key, if there is one.
      */

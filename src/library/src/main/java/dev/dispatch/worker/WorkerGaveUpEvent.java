@@ -1,7 +1,7 @@
 package dev.dispatch.worker;
 
 /**
- * An application event: Dispatch has given up on a turn. It is published whenever Dispatch itself pauses a worker.
+ * An application event: Dispatch has given up on a turn. It is published in three cases:
  *
  * <ul>
  *   <li>The turn has failed {@code max-attempts} times. The worker is paused now. A kind with a {@link GiveUpHandler}

@@ -21,9 +21,9 @@ import java.util.stream.Stream;
  * committed the change by then, so it also survives a crash of all. While the store is away, a change is refused,
  * except in a listener after a commit. The setting {@code dispatch.store.acknowledge} chooses other rules.
  *
- * <p>In a writing transaction, {@link #update} and each method that {@link #onCommit} offers throw an
- * {@link IllegalStateException}, because their change would stay after a rollback. They do not throw in a listener
- * after the commit, or in the transaction that Spring wraps around a test.
+ * <p>In a writing transaction, {@code enlist}, {@link #put}, {@link #update}, {@link #send}, {@link #run} and
+ * {@link #terminate} throw an {@link IllegalStateException}, because their change would stay after a rollback. Use
+ * {@link #onCommit} there. They do not throw in a listener after the commit, or in a transactional test of Spring.
  *
  * <p>A method throws an {@link IllegalArgumentException}, and changes nothing, if a new name is invalid, or if a state
  * or message is too large or would not come back equal from JSON.

@@ -7,7 +7,7 @@ public final class CallTimes {
     /** An unacknowledged call is repeated after this time, so its third copy comes just after {@link #SILENCE}. */
     public static final Duration REPEAT_AFTER = Duration.ofMillis(1_100);
 
-    /** After one wait of this length, the store counts as away. */
+    /** After one wait of this length, the store counts as away, except with {@code stored}. */
     public static final Duration SILENCE = Duration.ofSeconds(2);
 
     /** The wait for one answer. Several attempts fit into {@link #TIMEOUT}. */

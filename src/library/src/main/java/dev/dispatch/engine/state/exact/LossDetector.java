@@ -70,7 +70,7 @@ final class LossDetector extends ValueDeserializerModifier {
     /** Whether a primitive reads null as its default, instead of reporting a loss. */
     private final boolean acceptsNull;
 
-    /** The first stores have what the application's own mapper has written. */
+    /** Says which numbers the application's own mapper writes, because an old store can hold its JSON. */
     private final SerializationConfig application;
 
     LossDetector(boolean acceptsNull, SerializationConfig application) {
