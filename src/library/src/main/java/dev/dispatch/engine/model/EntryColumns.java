@@ -9,6 +9,7 @@ import dev.dispatch.engine.model.memory.DeadlineIndex;
 import dev.dispatch.engine.model.memory.EntryCounts;
 import dev.dispatch.engine.model.memory.PackedEntries;
 import dev.dispatch.engine.model.memory.TextPattern;
+import dev.dispatch.engine.model.value.Cutoff;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerColumns;
@@ -192,7 +193,14 @@ final class EntryColumns extends WorkerColumns {
 
     /** When the scheduled turn of a worker with this first message is due. */
     long scheduledAt(int slot, Envelope message) {
-        return message.status() == Envelope.Status.CREATING ? Roster.NEVER : turnAt(slot);
+        if (message.status() == Envelope.Status.CREATING) {
+            return Roster.NEVER;
+        }
+        // A punctual message must not lose against a cutoff because only another version can read it
+        boolean holdsTurn = message.isPostponed()
+                && message.message().sentAt() <= nextTurnAt[slot]
+                && Cutoff.isNextTurnOf(asStored(slot));
+        return holdsTurn ? Math.max(turnAt(slot), message.dueAt()) : turnAt(slot);
     }
 
     private long turnAt(int slot) {

@@ -294,7 +294,7 @@ final class ExchangeHandler {
 
         /**
          * The id of a turn comes from the number of earlier turns. If a crash lost two of them, a later period would
-         * get a used id. A message has an id of its own, so it need not wait.
+         * get a used id. A message has an id of its own, so it waits only behind a turn that is due earlier.
          */
         private boolean awaitsLastTurn(int slot) {
             return request.awaitsStore() && workers.turns[slot] > 0 && changes.isUnsaved(workers.name[slot]);

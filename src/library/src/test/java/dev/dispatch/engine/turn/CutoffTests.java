@@ -17,6 +17,7 @@ import dev.dispatch.worker.Schedule;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,11 +63,14 @@ class CutoffTests {
     }
 
     private void relay(String text, long sentAt) {
-        Message message = loop.kind().newMessage("Ada", new LoopFixture.Note(text, null), sentAt, null);
+        relay(loop.kind().newMessage("Ada", new LoopFixture.Note(text, null), sentAt, null));
+    }
+
+    private void relay(Message message) {
         loop.roster
                 .outbox()
                 .apply(
-                        new OutboxReceipt("Ada", text.hashCode(), sentAt),
+                        new OutboxReceipt("Ada", message.id().hashCode(), message.sentAt()),
                         loop.roster.saveLog().storedMark(),
                         () -> loop.roster.mail().forward(message, null, KeyCheck.NONE, 1_000, loop.now),
                         false,
@@ -91,6 +95,18 @@ class CutoffTests {
         pass(3_000);
 
         assertThat(loop.state()).isEqualTo("abcT");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, ''", "1, T"})
+    void turnWaitsForAPunctualMessageThatOnlyAnotherVersionCanRead(int late, String state) {
+        passDeadline();
+
+        relay(new Message(UUID.randomUUID(), "Ada", "Unknown", new byte[] {'0'}, null, deadline + late, null, null));
+        oldestRow = NO_ROW;
+        pass(30_000);
+
+        assertThat(loop.state()).isEqualTo(state);
     }
 
     @Test

@@ -56,6 +56,11 @@ public record Envelope(
         return status == Status.DEAD || status == Status.UNCHECKED;
     }
 
+    /** Whether the message waits for something, such as another version, although no attempt has failed. */
+    public boolean isPostponed() {
+        return attempts == 0 && !failure.isEmpty();
+    }
+
     public Envelope with(Status other) {
         return new Envelope(message, position, other, dueAt, attempts, failingSince, failure);
     }
