@@ -13,8 +13,8 @@ package dev.dispatch.worker;
  *   <li>{@code LocalDate} cannot hold a time other than midnight, and {@code LocalTime} cannot hold a date.
  *   <li>{@code LocalDateTime} cannot hold a time with an offset or a zone.
  *   <li>{@code Instant} cannot hold an offset other than UTC and that of the mapper's time zone.
- *   <li>A time or a {@code Duration} cannot hold a number, unless the mapper or a {@code @JsonFormat} gives its unit.
- *       A number with nine decimals is the exception: it counts as seconds, because Jackson writes times that way.
+ *   <li>A time or a {@code Duration} cannot hold a number, unless the mapper or a {@code @JsonFormat} gives its unit. A
+ *       number with nine decimals is the exception: it counts as seconds, because Jackson writes times that way.
  *   <li>An integer type cannot hold a number with nine decimals, because that number may be a time.
  *   <li>An enum cannot hold the position of a constant, unless it is written that way.
  *   <li>{@code Date} cannot hold a fraction of a millisecond.

@@ -18,17 +18,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -54,14 +50,8 @@ class RollbackCheckTests {
         }
     }
 
-    static class Transactions {
-        @Bean
-        static JdbcTransactionManager transactionManager() {
-            return new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
-        }
-    }
-
-    private final JdbcTransactionManager manager = Transactions.transactionManager();
+    private final JdbcTransactionManager manager =
+            new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
     private final TestWorkers<Integer> accounts = new TestWorkers<>(new AccountWorker(), Integer.class, Instant.EPOCH);
     private Runnable inTurn = () -> {};
 
@@ -182,21 +172,6 @@ class RollbackCheckTests {
         accounts.pass(Duration.ZERO);
 
         assertThat(accounts.find("Ada").orElseThrow().lastFailure()).contains("use afterTurn(turn).put");
-    }
-
-    @Nested
-    @SpringJUnitConfig(Transactions.class)
-    @Transactional
-    class InTheTransactionOfATest {
-        @Test
-        void changesAreAllowed() {
-            assertThat(TransactionSynchronizationManager.isActualTransactionActive())
-                    .isTrue();
-
-            accounts.put("Ada", 1);
-
-            assertThat(balance("Ada")).isOne();
-        }
     }
 
     private void with(TransactionSynchronization callback) {

@@ -92,7 +92,7 @@ class DatabaseDiscoveryTests {
         assertThatExceptionOfType(StartRefusedException.class)
                 .isThrownBy(() -> members.config(DATABASE))
                 .withMessageStartingWith(
-                        "dispatch.cluster.discovery=database: needs the store of an application; set dispatch.store.type=application");
+                        "dispatch.cluster.discovery=database: needs the store of an application; without one, choose tcp");
     }
 
     @Test
