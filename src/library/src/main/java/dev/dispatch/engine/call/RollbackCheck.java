@@ -10,7 +10,7 @@ record RollbackCheck(String kind) {
     void requireNoTransaction(String method, String deferred) {
         if (CurrentTransaction.mayRollBack()) {
             throw new IllegalStateException(
-                    "%s of %s is not allowed in the transaction %s, because the change would stay after a rollback; use %s.%s. If the change must stay, make it with the propagation NOT_SUPPORTED"
+                    "%s of %s is not allowed in the transaction %s, because the change would stay after a rollback; use %s.%s. If the change must stay, make it before or after the transaction"
                             .formatted(
                                     method,
                                     kind,

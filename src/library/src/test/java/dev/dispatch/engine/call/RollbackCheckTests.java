@@ -22,9 +22,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -83,7 +87,7 @@ class RollbackCheckTests {
         assertThatIllegalStateException()
                 .isThrownBy(() -> in(TransactionDefinition.PROPAGATION_REQUIRED, () -> change.accept(accounts)))
                 .withMessageStartingWith(method + " of test is not allowed in the transaction")
-                .withMessageContainingAll("use onCommit()." + deferred + ".", "NOT_SUPPORTED");
+                .withMessageContainingAll("use onCommit()." + deferred + ".", "after the transaction");
 
         accounts.pass(Duration.ZERO);
         assertThat(accounts.stream().map(Status::state)).containsExactly(0, 0);
@@ -139,12 +143,29 @@ class RollbackCheckTests {
     }
 
     @Test
+    void serviceThatJoinsTheEndedTransactionMayChangeWorkers() {
+        with(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                service(TransactionDefinition.PROPAGATION_REQUIRED, () -> accounts.put("Ada", 1));
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                service(TransactionDefinition.PROPAGATION_REQUIRED, () -> accounts.put("Bob", 1));
+            }
+        });
+
+        assertThat(accounts.stream().map(Status::state)).containsExactly(1, 1);
+    }
+
+    @Test
     void newTransactionOfACallbackIsRefused() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> with(new TransactionSynchronization() {
                     @Override
                     public void afterCommit() {
-                        in(TransactionDefinition.PROPAGATION_REQUIRES_NEW, () -> accounts.put("Ada", 1));
+                        service(TransactionDefinition.PROPAGATION_REQUIRES_NEW, () -> accounts.put("Ada", 1));
                     }
                 }))
                 .withMessageStartingWith("put of test is not allowed");
@@ -184,6 +205,14 @@ class RollbackCheckTests {
         TransactionTemplate transaction = new TransactionTemplate(manager);
         transaction.setPropagationBehavior(propagation);
         transaction.executeWithoutResult(status -> work.run());
+    }
+
+    /** Runs the work as a method with {@code @Transactional}. */
+    private void service(int propagation, Runnable work) {
+        ProxyFactory proxies = new ProxyFactory(work);
+        proxies.addAdvice(new TransactionInterceptor(
+                (TransactionManager) manager, (method, type) -> new DefaultTransactionAttribute(propagation)));
+        ((Runnable) proxies.getProxy()).run();
     }
 
     private int balance(String name) {

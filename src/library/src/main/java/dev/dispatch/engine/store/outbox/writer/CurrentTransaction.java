@@ -1,10 +1,13 @@
 package dev.dispatch.engine.store.outbox.writer;
 
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.test.context.transaction.TestTransaction;
 import org.springframework.transaction.ReactiveTransactionManager;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
@@ -20,6 +23,8 @@ public final class CurrentTransaction {
 
     private static final boolean HAS_TEST_CLASSES = ClassUtils.isPresent(
             "org.springframework.test.context.transaction.TestTransaction", CurrentTransaction.class.getClassLoader());
+
+    private static final Set<String> CALLBACKS = Set.of("invokeAfterCommit", "invokeAfterCompletion");
 
     private CurrentTransaction() {}
 
@@ -59,21 +64,26 @@ public final class CurrentTransaction {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
             return AfterCommitActions.areRunning(); // JTA may call them outside of Spring's transaction
         }
-        return !isActive() || isInAfterCommit() || BoundConnection.isEndedByJpa();
+        return !isActive() || isInCallback() || BoundConnection.isEndedByJpa();
     }
 
     /**
-     * Spring has no state for the phase of {@code TransactionSynchronization.afterCommit}, so only the stack shows it.
-     * A transaction that such a callback has begun is nearer to the top.
+     * Whether a callback after the end of a transaction is on the stack, and has begun no transaction by an annotation.
+     * Spring has no state for this: in {@code afterCommit}, and in a method that joins the ended transaction, it
+     * reports an active one.
      */
-    private static boolean isInAfterCommit() {
-        return StackWalker.getInstance()
+    private static boolean isInCallback() {
+        List<String> methods = StackWalker.getInstance()
                 .walk(frames -> frames.filter(
                                 frame -> frame.getClassName().startsWith("org.springframework.transaction."))
                         .map(StackWalker.StackFrame::getMethodName)
-                        .findFirst())
-                .filter("invokeAfterCommit"::equals)
-                .isPresent();
+                        .toList());
+        List<String> inside = methods.stream()
+                .takeWhile(method -> !CALLBACKS.contains(method))
+                .toList();
+        return inside.size() < methods.size()
+                && !(inside.contains("invokeWithinTransaction")
+                        && TransactionAspectSupport.currentTransactionStatus().isNewTransaction());
     }
 
     private static boolean isManagedByTest() {
