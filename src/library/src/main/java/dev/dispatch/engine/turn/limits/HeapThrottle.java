@@ -21,8 +21,11 @@ public final class HeapThrottle {
     /** The first turns begin at once, as long as the heap has this much room for each. */
     private static final long ASSUMED_BYTES_PER_TURN = 64L << 20;
 
-    /** A limit that is not needed for this time closes again, because the next turns may be larger. */
-    private static final long UNUSED_MILLIS = 2_000;
+    /**
+     * A limit that is not needed for this time closes again, because the next turns may be larger. Bursts that come
+     * more often find it open.
+     */
+    private static final long UNUSED_MILLIS = 120_000;
 
     private final int maximum;
     private final LongSupplier freeBytes;

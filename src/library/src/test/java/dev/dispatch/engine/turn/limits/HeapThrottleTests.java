@@ -77,9 +77,19 @@ class HeapThrottleTests {
     }
 
     @Test
+    void burstInEachMinuteFindsTheLimitOpen() {
+        run(600, 2_000);
+        run(0, 60_000);
+
+        run(600, 20);
+
+        assertThat(running).isEqualTo(256);
+    }
+
+    @Test
     void largeTurnsFitAfterAnEarlierBurstOfSmallOnes() {
         run(600, 2_000);
-        run(0, 3_000);
+        run(0, 121_000);
         bytesPerTurn = 2 * MB;
 
         run(600, 5_000);
