@@ -176,6 +176,9 @@ public final class TurnLoop<S> {
     /** Whether a due turn has waited for a save since the last report. */
     private boolean hasAwaitedStore;
 
+    /** The same for the report before. A single wait is normal. */
+    private boolean hadAwaitedStore;
+
     private Set<UUID> processes = Set.of();
     private boolean isOutnumbered;
     private long clockOffset;
@@ -795,7 +798,8 @@ public final class TurnLoop<S> {
             return client.gate().shortage();
         }
         String ofExecutor = executor.describeBottleneck();
-        boolean awaitedStore = hasAwaitedStore;
+        boolean awaitedStore = hadAwaitedStore && hasAwaitedStore;
+        hadAwaitedStore = hasAwaitedStore;
         hasAwaitedStore = false;
         return ofExecutor == null && awaitedStore
                 ? "each waits for the store, as dispatch.workers.%s.await-store says".formatted(kind.name())
