@@ -97,7 +97,7 @@ class FullServerTests {
         CompletableFuture<Void> startAndStop = new SimpleAsyncTaskExecutor()
                 .submitCompletable(() -> ItemApplication.in(stores)
                         .storingIn(pool)
-                        .run("--dispatch.cluster.discovery=database", "--logging.level.dev.dispatch.engine.store=warn")
+                        .run("--dispatch.cluster.tls=true", "--logging.level.dev.dispatch.engine.store=warn")
                         .close());
 
         await().untilAsserted(() -> assertThat(log).containsPattern("max_user_connections.*; the start waits for it"));
