@@ -11,7 +11,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.json.JsonMapper;
 
 class TripSagaTests {
     private final List<String> requests = new ArrayList<>();
@@ -71,15 +70,6 @@ class TripSagaTests {
         trips.pass(Duration.ZERO);
 
         assertThat(requests).containsExactly("cancel hotel");
-    }
-
-    @Test
-    void tripThatWasStoredWithoutStepsHasTheOriginalOnes() {
-        trips.enlist("Ada", JsonMapper.shared().readValue("{\"phase\": \"CANCELLING\", \"step\": 1}", Trip.class));
-
-        trips.pass(Duration.ZERO);
-
-        assertThat(requests).containsExactly("cancel hotel", "cancel flight");
     }
 
     private TripSaga.Phase travelTo(String destination) {

@@ -21,6 +21,7 @@ enum Host {
             "io.micrometer:micrometer-tracing",
             "com.zaxxer:HikariCP",
             "org.springframework:spring-jdbc",
+            "org.springframework:spring-test",
             "org.postgresql:postgresql",
             "org.xerial:sqlite-jdbc",
             "javax.cache:cache-api",
