@@ -115,7 +115,7 @@ final class WriteBehindRosters {
             List<RosterId> batch = batches.next();
             Map<RosterId, UnsavedChanges> changes = findUnsaved(batch, table.batchSize());
             writeChanges(changes);
-            Map<RosterId, Boolean> recorded = askAll(changes, (id, saved) -> markSaved(id, saved.upTo(), false));
+            Map<RosterId, Boolean> recorded = askAll(changes, (id, saved) -> markSaved(id, saved, false));
             changes.keySet().removeIf(id -> !recorded.getOrDefault(id, false));
             cursor = batch.get(batch.size() - 1);
             isRecorded |= !changes.isEmpty();
@@ -183,7 +183,7 @@ final class WriteBehindRosters {
             rejected.keySet().removeIf(name -> name.roster().equals(id) && !enlistedAt.containsKey(name.worker()));
             table.endMissing(id, enlistedAt, copiedAt);
         }
-        await(markSaved(id, listed.upTo(), listed.incomplete()));
+        await(markSaved(id, listed, listed.incomplete()));
         pendingFullSaves.remove(id);
     }
 
@@ -197,7 +197,9 @@ final class WriteBehindRosters {
     private void write(Map<RosterId, List<WorkerSnapshot>> workers) {
         // The backups must have the changes before the store does, because a saved end or enlistment cannot be undone.
         // This empty command reaches the backups after the changes, so its answer confirms them
-        askAll(workers, (id, unused) -> markSaved(id, 0, false));
+        askAll(
+                workers,
+                (id, unused) -> submit(id, new HeroCommand.MarkSaved(rosters.localInstanceId(), 0, false, false)));
         Map<Row, String> rejections = table.save(workers);
         Set<Name> refused = new HashSet<>();
         rejections.forEach((row, reason) -> refused.add(reject(row, reason)));
@@ -222,9 +224,14 @@ final class WriteBehindRosters {
         return name;
     }
 
-    private CompletionStage<Boolean> markSaved(RosterId id, long position, boolean all) {
-        return rosters.submit(id.key(), new HeroCommand.MarkSaved(rosters.localInstanceId(), position, all))
-                .thenApply(Boolean.TRUE::equals);
+    private CompletionStage<Boolean> markSaved(RosterId id, UnsavedChanges saved, boolean all) {
+        boolean hasRejections = !rejected.isEmpty()
+                && saved.workers().stream().anyMatch(worker -> rejected.containsKey(new Name(id, worker.name())));
+        return submit(id, new HeroCommand.MarkSaved(rosters.localInstanceId(), saved.upTo(), all, hasRejections));
+    }
+
+    private CompletionStage<Boolean> submit(RosterId id, HeroCommand.MarkSaved command) {
+        return rosters.submit(id.key(), command).thenApply(Boolean.TRUE::equals);
     }
 
     /** Sends all questions before it waits for the first answer. */

@@ -78,6 +78,17 @@ class StoreFaultTests {
                         .hasMessageContaining("belongs to the cluster other, and DISPATCH_CLUSTER_NAME is dispatch")));
     }
 
+    @Test
+    void heroThatTheDatabaseRejectsIsNotConfirmed() {
+        TestCenter gotham = startSaving();
+        PostgresqlServer.execute(url, "ALTER TABLE heroes ADD CHECK (name <> 'Joker')");
+
+        assertThatThrownBy(() -> gotham.enlist("Joker"))
+                .isInstanceOf(WorkersUnavailableException.class)
+                .hasMessageContaining("The store has rejected a hero");
+        assertThat(gotham.registry().enlist(200)).as("also in the same roster").isEqualTo(200);
+    }
+
     /** Somebody has put another database in the place of the old one. */
     @Test
     void oldestCenterKeepsHeroesThatNoOtherCenterHas() {

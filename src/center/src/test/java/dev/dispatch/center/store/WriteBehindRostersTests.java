@@ -124,6 +124,6 @@ class WriteBehindRostersTests {
 
         verify(table).save(Map.of(id, living));
         verify(table).endMissing(id, Map.of("Hero 0", living.get(0).enlistedAt()), 0);
-        verify(heroes).submit(0, new HeroCommand.MarkSaved(HOME, 9, true));
+        verify(heroes).submit(0, new HeroCommand.MarkSaved(HOME, 9, true, false));
     }
 }

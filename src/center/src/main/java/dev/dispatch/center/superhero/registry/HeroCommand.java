@@ -152,10 +152,14 @@ public interface HeroCommand<R> extends RosterCommand<R> {
     }
 
     /** Records what the home of a roster has saved; see {@link HeroRoster#markSaved}. */
-    record MarkSaved(UUID home, long position, boolean all) implements HeroCommand<Boolean> {
+    record MarkSaved(UUID home, long position, boolean all, boolean hasRejections) implements HeroCommand<Boolean> {
         @Override
         public Boolean run(HeroRoster roster) {
-            return roster.markSaved(home, position, all);
+            boolean isRecorded = roster.markSaved(home, position, all);
+            if (isRecorded && hasRejections) {
+                roster.markRejected(position);
+            }
+            return isRecorded;
         }
     }
 }

@@ -94,9 +94,10 @@ final class HeroRosterClient extends RetryingClient {
         while (!awaitLoaded(start, key, new HeroCommand.IsSaved(position))) {
             pause(start, "The change is made, but the store has not confirmed it yet");
         }
-        // a roster that has lost all its copies is loaded again, perhaps without the change
+        // The store can reject the change. And a roster that has lost all its copies is loaded again, perhaps without
+        // it
         if (!awaitLoaded(start, key, new HeroCommand.IsSaved(before))) {
-            throw reloaded();
+            throw unconfirmed();
         }
     }
 
@@ -104,8 +105,10 @@ final class HeroRosterClient extends RetryingClient {
         return this.<@Nullable R>await(start, () -> rosters().submit(key, query), Objects::nonNull);
     }
 
-    private static WorkersUnavailableException reloaded() {
+    private static WorkersUnavailableException unconfirmed() {
         return new WorkersUnavailableException(
-                "The workers were loaded again from the store, or merged after a split; " + Gate.UNKNOWN, null);
+                "The store has rejected a hero, or the heroes were loaded again or merged after a split; "
+                        + Gate.UNKNOWN,
+                null);
     }
 }

@@ -13,6 +13,7 @@ import dev.dispatch.grid.roster.WorkerLookupResult;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -185,6 +186,11 @@ public final class HeroRoster extends Roster {
         }
         changes.markSaved(position, all);
         return true;
+    }
+
+    /** Records that the store has rejected a hero among the changes before a position. */
+    public void markRejected(long position) {
+        Objects.requireNonNull(changes).markRejected(position);
     }
 
     /**

@@ -28,7 +28,7 @@ public final class WriteBehindLog {
 
     private final ArrayDeque<Change> changes = new ArrayDeque<>();
 
-    /** Positions before it belong to an earlier log of the same workers. */
+    /** Positions before it belong to an earlier log of the same workers, or precede a change that was rejected. */
     private long first;
 
     /** The position after the last change. Positions only grow, also across merges. */
@@ -101,6 +101,13 @@ public final class WriteBehindLog {
             missingUntil = 0;
             overflowed = false;
         }
+    }
+
+    /**
+     * Records that the store has rejected a change before this position, so that no waiting caller gets it confirmed.
+     */
+    void markRejected(long position) {
+        first = Math.max(first, position);
     }
 
     /**
