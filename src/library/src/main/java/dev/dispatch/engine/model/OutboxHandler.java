@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.value.Cutoff;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.TurnHolds;
@@ -13,10 +14,16 @@ public final class OutboxHandler {
     /** The longest time for which a turn waits for rows of the outbox, such as while the database is away. */
     private static final long TIMEOUT_MILLIS = 60_000;
 
+    /** The longest time for which an enlist waits for a repeated turn, which can be stuck in a paused kind. */
+    private static final long REPEAT_TIMEOUT_MILLIS = 600_000;
+
     private final EntryColumns workers;
     private final WorkerLifecycle lifecycle;
     private final ChangeTracker changes;
     private final TurnLoopNotifier turnLoop;
+
+    /** When the roster was loaded after a kill, which may have lost unsaved turns; 0 if it was not. */
+    long recoveredAt;
 
     OutboxHandler(EntryColumns workers, WorkerLifecycle lifecycle, ChangeTracker changes, TurnLoopNotifier turnLoop) {
         this.workers = workers;
@@ -31,13 +38,31 @@ public final class OutboxHandler {
     }
 
     /**
+     * Whether a crash may have undone the end of a worker that the writer of this row has already seen. That worker
+     * repeats its last turn, and frees its name only then.
+     */
+    public boolean mayRepeatEndBefore(OutboxReceipt row, long now) {
+        int slot = workers.find(row.name());
+        if (slot == NameIndex.ABSENT || row.createdAt() > recoveredAt || now - recoveredAt > REPEAT_TIMEOUT_MILLIS) {
+            return false;
+        }
+        WorkerEntry entry = workers.entry(slot);
+        Envelope message = workers.firstMessage(slot);
+        boolean wasDue = (!entry.isFailing() && workers.nextTurnAt[slot] < row.createdAt())
+                || (message != null
+                        && message.attempts() == 0
+                        && message.message().sentAt() < row.createdAt());
+        return wasDue && !entry.paused();
+    }
+
+    /**
      * Applies a row of the outbox at most once. Returns true if the row is applied now or was applied before.
      *
      * @param from the {@linkplain SaveLog#storedMark stored mark} before the row was read. If the mark has moved, the
      *     row is refused, because that save may have deleted the row and its receipt
      * @param change applies the row, or returns false if the row must wait
      * @param isFollowed whether the outbox has a later row of this name, for which the next turn must wait
-     * @param holdsWhileWaiting false for a row that waits for room, because the turns of its worker may make that room
+     * @param holdsWhileWaiting false for a row that waits for a turn of its worker, or for room that a turn may make
      */
     public boolean apply(
             OutboxReceipt row,

@@ -102,6 +102,7 @@ public final class WorkerRoster extends Roster {
     public void finishLoad(LoadCause cause, long now) {
         mail.finishLoad(now);
         attempts.finishLoad(cause, now);
+        outbox.recoveredAt = cause == LoadCause.START ? 0 : now;
         changes.recordsUntil =
                 cause != LoadCause.START && !saveLog().storedMark().equals(Mark.NONE) ? NEVER : 0;
     }
@@ -302,6 +303,7 @@ public final class WorkerRoster extends Roster {
                 clock.offset(),
                 clock.latestTime(),
                 changes.recordsUntil,
+                outbox.recoveredAt,
                 workers.traces.keySet().toArray(String[]::new),
                 workers.traces.values().toArray(String[]::new),
                 attempts.orphanNames(),
@@ -329,6 +331,7 @@ public final class WorkerRoster extends Roster {
         roster.lifecycle.setInMinority(extras.isInMinority());
         roster.clock.restore(extras);
         roster.changes.recordsUntil = extras.recordsUntil();
+        roster.outbox.recoveredAt = extras.recoveredAt();
         roster.attempts.restore(extras);
         roster.exchanges.restore(extras);
         roster.statistics.restore(extras);

@@ -26,6 +26,7 @@ public record WorkerRosterSnapshot(
         long clockOffset,
         long latestTime,
         long recordsUntil,
+        long recoveredAt,
         String[] tracedNames,
         String[] traces,
         String[] orphanNames,

@@ -90,9 +90,16 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
             return Result.WAITING;
         }
         Result success = outbox.hasApplied(row.receipt()) ? Result.REPEATED : Result.APPLIED;
-        boolean holdsWhileWaiting = !row.is(Operation.SEND) && !change.waitsForRoom();
+        boolean waitsForTurn =
+                row.is(Operation.ENLIST) && !row.isTerminated() && outbox.mayRepeatEndBefore(row.receipt(), now);
+        boolean holdsWhileWaiting = !row.is(Operation.SEND) && !change.waitsForRoom() && !waitsForTurn;
         boolean isApplied = outbox.apply(
-                row.receipt(), from, () -> tryOn(roster, change), row.isFollowed(), holdsWhileWaiting, now);
+                row.receipt(),
+                from,
+                () -> !waitsForTurn && tryOn(roster, change),
+                row.isFollowed(),
+                holdsWhileWaiting,
+                now);
         return isApplied ? success : Result.WAITING;
     }
 

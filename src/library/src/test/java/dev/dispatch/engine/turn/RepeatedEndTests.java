@@ -1,0 +1,78 @@
+package dev.dispatch.engine.turn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.value.LoadCause;
+import dev.dispatch.engine.model.value.Mark;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.store.outbox.ApplyOutbox;
+import dev.dispatch.engine.store.outbox.PendingRow;
+import dev.dispatch.grid.roster.OutboxReceipt;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.worker.Schedule;
+import dev.dispatch.worker.Turn;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A load finds a worker whose last turn may be unsaved, and a row of the outbox that enlists its name again. */
+class RepeatedEndTests {
+
+    private final LoopFixture loop = new LoopFixture();
+    private final long start = loop.now;
+
+    private void load(LoadCause cause, long dueAfterMillis) {
+        loop.schedule = state -> Schedule.at(Instant.ofEpochMilli(start + dueAfterMillis));
+        loop.onTurn = Turn::finish;
+        loop.roster = WorkerRoster.stored(Mark.NONE, 1);
+        loop.enlist("Ada");
+        loop.now += 5_000;
+        loop.roster.outbox().holdAfterLoad("Ada");
+        loop.roster.finishLoad(cause, loop.now);
+        loop.roster.compare(
+                Mark.NONE, Objects.requireNonNull(loop.roster.checkpoint()).to(), 0);
+    }
+
+    private ApplyOutbox.Result enlistAgain(long writtenAfterMillis) {
+        WorkerKind<String> kind = loop.kind();
+        PendingRow row = new PendingRow(
+                new RosterId("notes", LoopFixture.ROSTER),
+                new OutboxReceipt("Ada", 1, start + writtenAfterMillis),
+                "ENLIST",
+                new NewWorker("Ada", kind.write("second"), kind.timing("").planned(Long.MAX_VALUE)),
+                null,
+                1,
+                false,
+                false);
+        var change = new ApplyOutbox.Change(row, null, ApplyOutbox.Verdict.READY, null, KeyCheck.NONE);
+        long[] results = new ApplyOutbox(loop.roster.saveLog().storedMark(), List.of(change), 10, loop.now, loop.now)
+                .run(loop.roster);
+        return ApplyOutbox.Result.values()[(int) results[0]];
+    }
+
+    @Test
+    void enlistFollowsTheRepeatedTurn() {
+        load(LoadCause.CRASH, 0);
+        assertThat(enlistAgain(500)).isEqualTo(ApplyOutbox.Result.WAITING);
+
+        loop.start();
+        loop.pass(1_000);
+
+        assertThat(enlistAgain(500)).isEqualTo(ApplyOutbox.Result.APPLIED);
+        assertThat(loop.state()).isEqualTo("second");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"START, 0, 500", "CRASH, 1000, 500", "CRASH, 0, 5001"})
+    void enlistIsSkippedIfTheWorkerCannotHaveEndedBeforeIt(LoadCause cause, long dueAfter, long writtenAfter) {
+        load(cause, dueAfter);
+
+        assertThat(enlistAgain(writtenAfter)).isEqualTo(ApplyOutbox.Result.APPLIED);
+        assertThat(loop.state()).isEmpty();
+    }
+}
