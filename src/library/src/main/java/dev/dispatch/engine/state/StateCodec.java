@@ -12,6 +12,7 @@ import dev.dispatch.engine.state.unknown.UnknownFields;
 import dev.dispatch.worker.Workers;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -177,7 +178,11 @@ public final class StateCodec<S> {
                 UnknownFields unknown = new UnknownFields(writer, before.report);
                 // The turn may have changed the former state in place, so that state is read again
                 json = unknown.carryOver(before.json, parse(reader, before.json, new ReadReport()), state);
-                unplaced = unknown.unplaced();
+                unplaced = new TreeSet<>(unknown.unplaced());
+                // Only a deploy offers a safe choice, which is to wait. Afterwards the fields would be dropped instead
+                if (!unknown.keptByPlace().isEmpty() && otherVersions.arePresent()) {
+                    unplaced.addAll(unknown.keptByPlace());
+                }
             }
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(

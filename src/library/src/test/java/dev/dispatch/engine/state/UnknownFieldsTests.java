@@ -320,6 +320,22 @@ class UnknownFieldsTests {
     }
 
     @Test
+    void changedObjectWithoutAnIdWaitsForTheVersionThatKnowsItsField() {
+        record Shop(Line offer, Item item, int visits) {}
+        StateCodec<Shop> codec = Codecs.codec(Shop.class);
+        codec.otherVersions().lookUpIn(() -> true);
+        var before = codec.read(
+                Codecs.json("{'offer':{'product':'cheese','discount':50},'item':{'id':1,'x':2},'visits':0,'y':3}"));
+
+        assertThat(catchThrowableOfType(
+                        UnplacedFieldsException.class,
+                        () -> codec.write(new Shop(new Line("television"), new Item(1), 0), before)))
+                .returns("'discount'", UnplacedFieldsException::fields);
+        assertThat(Codecs.text(codec.write(new Shop(new Line("cheese"), new Item(1), 1), before)))
+                .isEqualTo("{'offer':{'product':'cheese','discount':50},'item':{'id':1,'x':2},'visits':1,'y':3}");
+    }
+
+    @Test
     void objectWithAnotherIdInTheSameFieldInheritsNothing() {
         record Box(Item item) {}
         assertThat(unplaced("x", Box.class, "{'item':{'id':1,'x':2}}", new Box(new Item(5))))

@@ -26,14 +26,15 @@ import tools.jackson.databind.node.ObjectNode;
  * former state as this version writes it, and <i>next</i> is the new state.
  *
  * <p>It never guesses which object is which. An element of a collection is recognized by its {@code id}, or because it
- * is unchanged. Any other object is recognized by its place. A former object that is not recognized has <i>left</i>,
- * and a next one has <i>arrived</i>. If one object leaves and another arrives, they may be the same. The unknown fields
- * of the former one are then {@link #unplaced}.
+ * is unchanged. An entry of a map is recognized by its key, and any other object {@linkplain #keptByPlace by its
+ * place}. A former object that is not recognized has <i>left</i>, and a next one has <i>arrived</i>. If one object
+ * leaves and another arrives, they may be the same. The unknown fields of the former one are then {@link #unplaced}.
  */
 public final class UnknownFields {
     private final JsonTrees trees;
     private final ReadReport report;
     private final Set<String> unplaced = new TreeSet<>();
+    private final Set<String> keptByPlace = new TreeSet<>();
 
     /**
      * The unknown fields of the objects that have left. The key is the collection if the object has an {@code id},
@@ -69,6 +70,11 @@ public final class UnknownFields {
     /** The fields and constants that the new JSON lacks, although their object may still exist. */
     public Set<String> unplaced() {
         return unplaced;
+    }
+
+    /** The fields that the new JSON has in a changed object without an {@code id}, which may be another object now. */
+    public Set<String> keptByPlace() {
+        return keptByPlace;
     }
 
     /** Returns what to write in the place of {@code next}, which it may change. */
@@ -140,11 +146,21 @@ public final class UnknownFields {
                     continue;
                 }
                 if (next.has(name) && (isSameType || field.getValue().isContainer())) {
+                    noteIfChanged(field.getValue(), known.get(name), next.get(name));
                     next.set(name, carryOverInPlace(field.getValue(), known.get(name), next.get(name)));
                 } else {
                     leave(known, field.getValue(), known.get(name));
                 }
             }
+        }
+    }
+
+    private void noteIfChanged(JsonNode stored, JsonNode known, JsonNode next) {
+        boolean isPlainObject = known.isObject() && !trees.isMap(known) && ElementPairs.idOf(known) == null;
+        if (isPlainObject && next.isObject() && !known.equals(next)) {
+            stored.propertyNames().stream()
+                    .filter(name -> knownNames(name, known).isEmpty() && report.isUnknown(name))
+                    .forEach(keptByPlace::add);
         }
     }
 
