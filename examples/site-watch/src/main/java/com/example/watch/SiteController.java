@@ -27,7 +27,6 @@ class SiteController {
 
     @PostMapping("/sites")
     void watch(@RequestParam String name, @RequestParam URI url) {
-        // Dispatch trims names and joins blanks, so two rows could mean one worker
         if (name.length() > 64 || !name.matches("[\\w.-]+( [\\w.-]+)*")) {
             throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "A name has up to 64 ASCII letters, digits and single spaces");
         }

@@ -20,6 +20,7 @@ import dev.dispatch.engine.lifecycle.ShutdownShield;
 import dev.dispatch.engine.lifecycle.StartupLog;
 import dev.dispatch.engine.lifecycle.WorkerEvents;
 import dev.dispatch.engine.model.history.FailureGroup;
+import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.overview.Overview;
 import dev.dispatch.engine.settings.EngineSettings;
 import dev.dispatch.engine.store.CrashCheck;
@@ -137,7 +138,7 @@ public final class Engine implements AopInfrastructureBean {
     private final ConfigurableApplicationContext application;
     private final EngineSettings settings;
     private final MemberSetup memberSetup;
-    private final InstantSource clock = InstantSource.system();
+    private final WallClock clock = new WallClock(InstantSource.system());
     private final StartupLog startup = new StartupLog(Duration.ofSeconds(10));
 
     /** First called at the start, because the registry of meters may depend on beans that inject {@code Workers}. */
@@ -244,6 +245,7 @@ public final class Engine implements AopInfrastructureBean {
         try {
             store = WorkerStore.open(
                     properties,
+                    declared.keySet(),
                     settings.usesApplicationDatabase() ? application.getBeanFactory() : null,
                     failures.get());
             if (settings.hasDefaultStore()) {

@@ -11,7 +11,6 @@ import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.settings.SettingNames;
 import dev.dispatch.grid.time.Loop;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
@@ -23,8 +22,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -173,14 +170,10 @@ final class ForeignKinds {
         }
 
         private static WorkerKind<Object> withoutBean(Description kind) {
-            String prefix = SettingNames.ofKind(kind.name()).toString();
-            Binder settings = new Binder(new MapConfigurationPropertySource(Map.of(
-                    prefix + ".timeout",
-                    kind.timeoutMillis() + "ms",
-                    prefix + ".keep-ended",
-                    kind.keepEndedMillis() + "ms",
-                    prefix + ".max-messages",
-                    kind.maxMessages())));
+            WorkerSettings settings = WorkerSettings.of(Map.of(
+                    "timeout", kind.timeoutMillis() + "ms",
+                    "keep-ended", kind.keepEndedMillis() + "ms",
+                    "max-messages", kind.maxMessages()));
             JsonMapper json = JsonMapper.shared();
             WorkerKind<Object> withoutBean = new WorkerKind<>(
                     kind.name(),
@@ -188,7 +181,7 @@ final class ForeignKinds {
                         throw new IllegalStateException("This instance has no Worker bean " + kind.name());
                     },
                     new StateCodec<>(json, json.constructType(Object.class)),
-                    WorkerSettings.of(settings, kind.name()));
+                    settings);
             return kind.isRecurring() ? withoutBean.asRecurring(Map.of(), 0) : withoutBean;
         }
 

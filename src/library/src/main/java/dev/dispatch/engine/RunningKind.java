@@ -11,6 +11,7 @@ import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.lifecycle.WorkerEvents;
+import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.store.WorkerStore;
@@ -30,7 +31,6 @@ import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.time.TaskThread;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,7 +71,7 @@ public final class RunningKind {
     record Shared(
             GridMember member,
             DispatchProperties properties,
-            InstantSource clock,
+            WallClock clock,
             TaskFailures failures,
             KindClient.Context calls,
             KindPauses pauses,

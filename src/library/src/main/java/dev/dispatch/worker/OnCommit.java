@@ -23,8 +23,7 @@ package dev.dispatch.worker;
  * <p>A change belongs to the innermost transaction on the database of the store, and rolls back with a savepoint. That
  * also holds in a JPA callback such as {@code @PostPersist}. In a {@code @TransactionalEventListener} after the commit,
  * a change is made as without a transaction. If that listener still holds the write lock of SQLite, a message gets a
- * commit of its own. Outside transactions, the instance's next call for that worker waits up to 2 s for the message.
- * Other changes of the listener block the store for about 2 s.
+ * commit of its own, and arrives shortly afterwards. Other changes of the listener block the store for about 2 s.
  *
  * <p>In a post-commit listener of Hibernate, and in {@code afterCommit()} of a synchronization, a change gets a commit
  * of its own. So a crash between the two commits loses it.
@@ -37,8 +36,8 @@ public interface OnCommit<S> {
     /**
      * Enlists a worker, unless the name is taken then.
      *
-     * <p>To use a name again after {@link Turn#finish}, prefer {@link #put}. If all instances crash before the last
-     * turn is saved, the finished worker returns to repeat that turn, and its name is taken.
+     * <p>If all instances crash first, and the worker of that name was due, this change waits until that worker has
+     * repeated its turn. That turn may have finished the worker before the crash.
      */
     void enlist(String name, S state);
 

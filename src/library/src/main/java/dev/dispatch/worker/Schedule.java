@@ -17,6 +17,9 @@ import java.time.ZoneId;
  * schedule of a state, the new one applies within seconds; a turn that is due or {@linkplain Turn#next chosen} comes
  * first. If a shorter interval makes many workers overdue, Dispatch spreads their turns over that interval.
  *
+ * <p>If a clock that was more than 10 s ahead is set back, the turns go on within seconds. A repeating schedule then
+ * follows the corrected clock, so {@link Turn#dueAt} goes back too.
+ *
  * <p>Times are rounded up to a millisecond. A busy kind takes its turns in batches, which delays a turn by up to 125
  * ms, and by at most 1/16 of the shortest interval among the workers that have just run.
  */
@@ -80,7 +83,11 @@ public final class Schedule {
      * has one turn, and a frequent schedule goes on through both hours. It is frequent with three or more times in that
      * hour and the two around it.
      *
-     * @throws IllegalArgumentException if the expression is malformed
+     * <p>A step starts again with its field. So {@code 0 0/45 * * * *} is due at minutes 0 and 45 of each hour; use
+     * {@link #every} for an interval. If both a day of the month and a day of the week are given, both must match.
+     *
+     * @throws IllegalArgumentException if the expression is malformed, or if a step is longer than its field, such as
+     *     90 minutes
      */
     public static Schedule cron(String expression, ZoneId zone) {
         return new Schedule(Cron.of(expression, zone));

@@ -1,5 +1,6 @@
 package dev.dispatch.worker;
 
+import dev.dispatch.grid.roster.WorkerName;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -11,7 +12,8 @@ import java.util.stream.Stream;
  * Enlists, finds and steers the workers of one kind, from any instance. Inject it by the type of the state, as in
  * {@code Workers<Site>}; if several kinds share that type, add {@code @Qualifier} with the name of the kind.
  *
- * <p>Names have 1 to 64 characters. Dispatch trims them, and replaces several blanks in a row by one.
+ * <p>A name has 1 to 64 characters, and no control characters. Every method refuses a name that is not in its
+ * {@linkplain #normalize normal form}, so {@link Turn#name} is always the exact name that you have given.
  *
  * <p>Every method can throw a {@link WorkersUnavailableException} if the other instances do not answer within ten
  * seconds, if this instance is stopping or may not act, if the store rejects the worker, or if new states do not fit
@@ -32,6 +34,15 @@ import java.util.stream.Stream;
  * and Dispatch retries the save. Other workers are saved.
  */
 public interface Workers<S> {
+
+    /**
+     * Returns the normal form of a name. That form is in Unicode NFC, has no white space at its ends, and has one plain
+     * space for each run of blanks. Use it for names that people type or paste. Different texts can have the same
+     * normal form, and then mean the same worker.
+     */
+    static String normalize(String name) {
+        return WorkerName.withSpaces(name);
+    }
     /**
      * Enlists a worker, and returns false if the name is taken.
      *

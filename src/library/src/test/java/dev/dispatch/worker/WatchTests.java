@@ -44,7 +44,7 @@ class WatchTests {
 
     @Test
     void listenerGetsTheFirstValueAndEachKindOfChangeUntilItsWatchIsClosed() {
-        WorkerWatch watch = workers.watch(" Ada  L", this::record);
+        WorkerWatch watch = workers.watch("Ada L", this::record);
         change(() -> workers.enlist("Bob", "b"));
         change(() -> workers.enlist("Ada L", "a"));
         change(() -> workers.send("Ada L", new Note("b")));

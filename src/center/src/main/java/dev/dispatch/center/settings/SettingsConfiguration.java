@@ -2,6 +2,7 @@ package dev.dispatch.center.settings;
 
 import dev.dispatch.grid.member.MemberConfigCustomizer;
 import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.DurationUnits;
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import dev.dispatch.grid.settings.ListenAddress;
 import dev.dispatch.grid.settings.SettingNames;
@@ -16,6 +17,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -53,6 +55,15 @@ class SettingsConfiguration {
     static ConfigurationPropertiesBindHandlerAdvisor allViolations(Environment environment) {
         return handler -> new AbstractBindHandler(handler) {
             @Override
+            public <T> @Nullable Bindable<T> onStart(
+                    ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+                boolean isOwn = name.toString().startsWith("dispatch.");
+                return isOwn
+                        ? new DurationUnits(handler).onStart(name, target, context)
+                        : handler.onStart(name, target, context);
+            }
+
+            @Override
             public @Nullable Object onFailure(
                     ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error)
                     throws Exception {
@@ -68,7 +79,8 @@ class SettingsConfiguration {
         List<InvalidSettingsException> found = new ArrayList<>();
         for (Class<?> type : List.of(DispatchProperties.class, CenterProperties.class)) {
             try {
-                Binder.get(environment).bindOrCreate("dispatch", type);
+                Binder.get(environment)
+                        .bindOrCreate("dispatch", Bindable.of(type), new DurationUnits(BindHandler.DEFAULT));
             } catch (BindException e) {
                 found.add(InvalidSettingsException.of(e));
             }

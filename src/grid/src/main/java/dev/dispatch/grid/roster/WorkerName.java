@@ -1,6 +1,7 @@
 package dev.dispatch.grid.roster;
 
 import java.text.Normalizer;
+import java.util.Arrays;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -44,6 +45,32 @@ public record WorkerName(String value) {
                     "A name has no control, format or line-separating characters, but this one has U+%04X"
                             .formatted(rest.codePointAt(0)));
         }
+    }
+
+    /**
+     * Returns a name as it is, if it is valid and in its normal form. A program uses a name as a key, so a silent
+     * change could merge two of its keys.
+     *
+     * @throws IllegalArgumentException otherwise; the message has the normal form
+     */
+    public static String requireNormal(String name) {
+        String normal = new WorkerName(name).value();
+        if (normal.equals(name)) {
+            return name;
+        }
+        // Both forms may look the same
+        int[] given = name.codePoints().toArray();
+        int place = Math.min(Arrays.mismatch(given, normal.codePoints().toArray()), given.length - 1);
+        throw new IllegalArgumentException(
+                "This name differs from its normal form '%s' at character %d (U+%04X); Workers.normalize returns that form"
+                        .formatted(normal, place + 1, given[place]));
+    }
+
+    /**
+     * Like {@link #requireNormal}, for a lookup. A name that is only too long, for example, passes and finds nothing.
+     */
+    public static String requireUnchanged(String name) {
+        return withSpaces(name).equals(name) ? name : requireNormal(name);
     }
 
     /**

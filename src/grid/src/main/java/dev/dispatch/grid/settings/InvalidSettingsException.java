@@ -100,6 +100,13 @@ public final class InvalidSettingsException extends StartRefusedException {
                 : "cannot be read; check its placeholders and indexes";
     }
 
+    /** This refusal with other names for the properties. */
+    public InvalidSettingsException withNames(UnaryOperator<String> names) {
+        return new InvalidSettingsException(violations.stream()
+                .map(each -> new Violation(names.apply(each.property()), each.value(), each.rule()))
+                .toList());
+    }
+
     /** The message with other names for the properties, such as those of variables. */
     public String describe(UnaryOperator<String> names) {
         return describe(violations, names);

@@ -1,14 +1,8 @@
 package dev.dispatch.grid.settings;
 
-import static dev.dispatch.grid.settings.SettingNames.DISPATCH;
-import static dev.dispatch.grid.settings.SettingNames.JOBS;
-import static dev.dispatch.grid.settings.SettingNames.WORKERS;
-import static java.util.stream.Collectors.joining;
-
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -23,107 +17,61 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  * Warns of each {@code dispatch.*} property that nothing reads. Prints no values: a mistyped password is still secret.
  */
 public final class UnknownSettings {
+
+    private static final ConfigurationPropertyName DISPATCH = ConfigurationPropertyName.of("dispatch");
     private static final Logger log = LoggerFactory.getLogger(UnknownSettings.class);
 
-    private final List<ConfigurationPropertyName> known = new ArrayList<>();
-    private final List<String> kinds;
+    private UnknownSettings() {}
 
-    private UnknownSettings(List<String> kinds) {
-        this.kinds = kinds;
-        add(DISPATCH, SettingNames.of(DispatchProperties.class));
+    /**
+     * Leaves out the settings of kinds and jobs, which have a check of their own.
+     *
+     * @param own the settings besides {@link DispatchProperties}, by their names after {@code dispatch.}
+     */
+    public static void warnInApplication(Environment environment, List<String> own) {
+        List<ConfigurationPropertyName> known = known(own).toList();
+        warn(
+                environment,
+                name -> known.contains(name)
+                        || DISPATCH.append("workers").isAncestorOf(name)
+                        || DISPATCH.append("recurring").isAncestorOf(name));
     }
 
-    /** {@code kindSettings} is the record with the settings of each kind. */
-    public static void warnInApplication(
-            Environment environment,
-            List<String> kinds,
-            Class<?> kindSettings,
-            List<ConfigurationPropertyName> otherSettings) {
-        UnknownSettings settings = new UnknownSettings(kinds);
-        settings.known.addAll(otherSettings);
-        kinds.forEach(kind -> settings.add(SettingNames.ofKind(kind), SettingNames.of(kindSettings)));
-        settings.warn(environment);
-    }
-
-    /** For a program without kinds; {@code own} are its other settings, by their names after {@code dispatch.}. */
+    /** For a program without kinds. */
     public static void warnInProgram(Environment environment, List<String> own) {
-        UnknownSettings settings = new UnknownSettings(List.of());
-        settings.add(DISPATCH, own);
-        settings.known.removeAll(
-                List.of(DISPATCH.append("store.data-source"), DISPATCH.append("store.initialize-schema")));
-        settings.warn(environment);
+        List<ConfigurationPropertyName> known = known(own)
+                .filter(name -> !name.equals(DISPATCH.append("store.data-source"))
+                        && !name.equals(DISPATCH.append("store.initialize-schema")))
+                .toList();
+        warn(environment, known::contains);
     }
 
-    private void add(ConfigurationPropertyName prefix, List<String> names) {
-        names.forEach(name -> known.add(prefix.append(name)));
+    private static Stream<ConfigurationPropertyName> known(List<String> own) {
+        return Stream.concat(SettingNames.of(DispatchProperties.class).stream(), own.stream())
+                .map(DISPATCH::append);
     }
 
-    private void warn(Environment environment) {
+    private static void warn(Environment environment, Predicate<ConfigurationPropertyName> isKnown) {
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
-            if (source instanceof IterableConfigurationPropertySource names) {
-                boolean variables = source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
-                // Scripts and Kubernetes have DISPATCH_* variables of their own
+            // Scripts and Kubernetes have DISPATCH_* variables of their own
+            if (source instanceof IterableConfigurationPropertySource names
+                    && !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)) {
                 names.stream()
-                        .filter(name -> variables
-                                ? WORKERS.isAncestorOf(name) || JOBS.isAncestorOf(name)
-                                : DISPATCH.isAncestorOf(name))
-                        .filter(name -> !isKnown(name, variables))
-                        .forEach(name -> warn(source, name, variables));
+                        .filter(name -> DISPATCH.isAncestorOf(name) && !isKnown.test(withoutIndex(name)))
+                        .forEach(name -> warn(source, name));
             }
         }
     }
 
-    private boolean isKnown(ConfigurationPropertyName name, boolean isVariable) {
-        ConfigurationPropertyName setting =
-                name.isNumericIndex(name.getNumberOfElements() - 1) ? name.getParent() : name;
-        return known.stream()
-                .anyMatch(each ->
-                        each.equals(setting) || (isVariable && split(each).equals(setting)));
+    private static ConfigurationPropertyName withoutIndex(ConfigurationPropertyName name) {
+        return name.isNumericIndex(name.getNumberOfElements() - 1) ? name.getParent() : name;
     }
 
-    /** Spring Boot also reads a variable that has an underscore for each dash. */
-    private static ConfigurationPropertyName split(ConfigurationPropertyName name) {
-        return ConfigurationPropertyName.adapt(name.toString().replace('-', '.'), '.');
-    }
-
-    private void warn(ConfigurationPropertySource source, ConfigurationPropertyName name, boolean isVariable) {
-        // Null for a variable that lacks the environment prefix. An empty group of a YAML file has an empty value
+    private static void warn(ConfigurationPropertySource source, ConfigurationPropertyName name) {
         ConfigurationProperty property = source.getConfigurationProperty(name);
+        // An empty group of a YAML file has an empty value
         if (property != null && !property.getValue().toString().isEmpty()) {
-            log.warn("{} has no effect ({}): {}", name, property.getOrigin(), reason(name, isVariable));
+            log.warn("{} has no effect ({}): Dispatch has no such setting", name, property.getOrigin());
         }
-    }
-
-    private String reason(ConfigurationPropertyName name, boolean isVariable) {
-        if (JOBS.isAncestorOf(name) && known.stream().anyMatch(JOBS::isAncestorOf)) {
-            return "the jobs are %s, and each has %s"
-                    .formatted(
-                            ofJobSettings(each -> each.getParent().subName(JOBS.getNumberOfElements())),
-                            ofJobSettings(each -> each.subName(each.getNumberOfElements() - 1)));
-        }
-        boolean hasKind = kinds.stream()
-                .map(SettingNames::ofKind)
-                .anyMatch(kind ->
-                        kind.isAncestorOf(name) || (isVariable && split(kind).isAncestorOf(name)));
-        if (hasKind || kinds.isEmpty() || !WORKERS.isAncestorOf(name)) {
-            return "Dispatch has no such setting";
-        }
-        return kinds.stream()
-                .map(kind -> isVariable ? inVariable(kind) : kind)
-                .sorted()
-                .collect(joining(", ", "there is no such kind; the kinds are ", ""));
-    }
-
-    private String ofJobSettings(UnaryOperator<ConfigurationPropertyName> part) {
-        return known.stream()
-                .filter(JOBS::isAncestorOf)
-                .map(part)
-                .map(Object::toString)
-                .distinct()
-                .collect(joining(", "));
-    }
-
-    private static String inVariable(String kind) {
-        return kind.replaceAll("[-_]", "").replace('.', '_').toUpperCase(Locale.ROOT);
     }
 }

@@ -1,6 +1,7 @@
 package dev.dispatch.grid.sql;
 
 import dev.dispatch.grid.settings.Terms;
+import dev.dispatch.grid.sql.session.PostgresqlStatements;
 import dev.dispatch.grid.sql.session.StoreJdbcTemplate;
 import dev.dispatch.grid.sql.session.WaitListener;
 import java.sql.Connection;
@@ -152,6 +153,12 @@ public class Database {
         waits.beginWait();
         try (Connection connection = dataSource.getConnection();
                 ConnectionSettings settings = new ConnectionSettings(connection, timeout, isTimeoutStrict)) {
+            if (PostgresqlStatements.forcesBinaryResults(connection)) {
+                throw new StoreException(
+                        place
+                                + " has connections with prepareThreshold=-1, which Dispatch cannot use; remove that setting, or set it to 1",
+                        true);
+            }
             settings.apply();
             waits.endWait();
             JdbcTemplate jdbc = new StoreJdbcTemplate(connection, sql -> names.qualify(dialect(), sql), waits);

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.beans;
 
+import dev.dispatch.engine.settings.KindSettings;
 import dev.dispatch.engine.settings.LibrarySetting;
-import dev.dispatch.grid.settings.SettingNames;
 import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Workers;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.springframework.core.env.Environment;
  * Warns about a {@link GiveUpHandler} that can never run. It waits until the beans exist, because a {@code @Bean}
  * method that returns a {@code Worker} hides the handler.
  */
-record GiveUpCheck(BeanFactory beans, List<WorkerBean> workers)
+record GiveUpCheck(BeanFactory beans, List<WorkerBean> workers, KindSettings settings)
         implements SmartInitializingSingleton, AopInfrastructureBean {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
@@ -24,12 +24,12 @@ record GiveUpCheck(BeanFactory beans, List<WorkerBean> workers)
     public void afterSingletonsInstantiated() {
         for (WorkerBean worker : workers) {
             if (beans.isTypeMatch(worker.name(), GiveUpHandler.class)
-                    && worker.settings(beans).maxAttempts() == null
+                    && settings.ofKind(worker.kind()).maxAttempts() == null
                     && !LibrarySetting.CALLER_ONLY.valueIn(beans.getBean(Environment.class))) {
                 log.warn(
-                        "The GiveUpHandler of {} never runs, because its turns are retried without a limit. Set {}.max-attempts",
+                        "The GiveUpHandler of {} never runs, because its turns are retried without a limit. Set dispatch.workers.{}.max-attempts",
                         worker.kind(),
-                        SettingNames.ofKind(worker.kind()));
+                        worker.kind());
             }
         }
     }

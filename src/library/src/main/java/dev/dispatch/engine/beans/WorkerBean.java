@@ -1,7 +1,6 @@
 package dev.dispatch.engine.beans;
 
-import dev.dispatch.engine.settings.TestEnvironment;
-import dev.dispatch.engine.settings.WorkerSettings;
+import dev.dispatch.engine.settings.KindSettings;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Pipelined;
@@ -16,12 +15,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedProxyUtils;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.env.ConfigurableEnvironment;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -104,9 +101,9 @@ record WorkerBean(String name, String kind, ResolvableType type, boolean isPipel
                 : mapper.constructType(bean.as(supertype).getGeneric(index).toClass());
     }
 
-    WorkerSettings settings(BeanFactory beans) {
-        TestEnvironment environment = new TestEnvironment(beans.getBean(ConfigurableEnvironment.class));
-        return WorkerSettings.of(environment.settingsOf(kind, Map.of()), kind);
+    /** This kind as the target of settings. */
+    KindSettings.Target target() {
+        return new KindSettings.Target(kind, false, List.of(name));
     }
 
     ResolvableType state() {

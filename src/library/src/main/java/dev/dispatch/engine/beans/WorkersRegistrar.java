@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
+import dev.dispatch.engine.settings.KindSettings;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.TurnObserver;
@@ -46,10 +47,10 @@ import tools.jackson.databind.json.JsonMapper;
  * Adds a {@link Workers} bean for each {@link Worker} bean, and one for all {@link Recurring} methods.
  *
  * @param type the type by which the beans can be injected
- * @param checkKinds gets the names of all kinds before any bean is created
+ * @param checkSettings gets the settings of all kinds and jobs before any bean is created
  */
 public record WorkersRegistrar(
-        Class<?> type, Consumer<List<String>> checkKinds, Function<WorkerKind<?>, Workers<?>> factory)
+        Class<?> type, Consumer<KindSettings> checkSettings, Function<WorkerKind<?>, Workers<?>> factory)
         implements BeanDefinitionRegistryPostProcessor {
 
     @Override
@@ -57,14 +58,18 @@ public record WorkersRegistrar(
         ConfigurableListableBeanFactory beans = (ConfigurableListableBeanFactory) registry;
         List<WorkerBean> workers = WorkerBean.findAll(beans);
         List<RecurringMethod> jobs = RecurringMethod.findAll(beans);
-        List<String> kinds = new ArrayList<>();
+        ConfigurableEnvironment environment = beans.getBean(ConfigurableEnvironment.class);
+        List<KindSettings.Target> targets = new ArrayList<>();
+        // A bean can still add properties after this method, as in a test with a DynamicPropertyRegistrar
+        Supplier<KindSettings> settings = SingletonSupplier.of(() -> new KindSettings(environment, targets));
         for (WorkerBean bean : workers) {
-            kinds.add(bean.kind());
-            registerWorkers(registry, bean.kind(), bean.state(), true, () -> kind(beans, bean));
+            targets.add(bean.target());
+            registerWorkers(registry, bean.kind(), bean.state(), true, () -> kind(beans, bean, settings.get()));
         }
         if (!jobs.isEmpty()) {
-            String kind = jobKind(beans, kinds);
-            kinds.add(kind);
+            String kind = jobKind(environment, workers);
+            targets.add(new KindSettings.Target(kind, false, List.of(RECURRING_KIND.byDefault())));
+            jobs.forEach(job -> targets.add(job.target(environment)));
             register(
                     registry,
                     "dispatchJobRegistry",
@@ -75,14 +80,15 @@ public record WorkersRegistrar(
                     kind,
                     ResolvableType.forClass(Job.class),
                     workers.isEmpty(),
-                    () -> beans.getBean(JobRegistry.class).toKind(kind, observer(beans, kind), InstantSource.system()));
+                    () -> beans.getBean(JobRegistry.class)
+                            .toKind(kind, settings.get(), observer(beans, kind), InstantSource.system()));
         }
-        checkKinds.accept(kinds);
+        checkSettings.accept(new KindSettings(environment, targets));
         // The dot keeps this name apart from those that a component scan gives to the application's beans
         register(
                 registry,
                 "dispatch.giveUpCheck",
-                new RootBeanDefinition(GiveUpCheck.class, () -> new GiveUpCheck(beans, workers)));
+                new RootBeanDefinition(GiveUpCheck.class, () -> new GiveUpCheck(beans, workers, settings.get())));
         TurnRollbackInterceptor.register(registry, methodsWithTurnByBean(jobs));
         if (!registry.containsBeanDefinition(DeclaredTypeCheck.BEAN)) { // a test slice has no auto-configuration
             register(
@@ -121,14 +127,13 @@ public record WorkersRegistrar(
         registry.registerBeanDefinition(name, definition);
     }
 
-    private static String jobKind(BeanFactory beans, List<String> otherKinds) {
+    private static String jobKind(ConfigurableEnvironment environment, List<WorkerBean> workers) {
         // Unlike valueIn, this names a placeholder that cannot be resolved
-        String kind = beans.getBean(ConfigurableEnvironment.class)
-                .getProperty(RECURRING_KIND.name(), RECURRING_KIND.byDefault());
+        String kind = environment.getProperty(RECURRING_KIND.name(), RECURRING_KIND.byDefault());
         if (!WorkerBean.isValidKind(kind)) {
             throw new InvalidSettingsException(RECURRING_KIND.name(), kind, WorkerBean.KIND_RULE);
         }
-        if (otherKinds.contains(kind)) {
+        if (workers.stream().anyMatch(bean -> bean.kind().equals(kind))) {
             throw new StartRefusedException(
                     "A Worker bean and the @Recurring methods both have the kind '%s'; set %s to another name"
                             .formatted(kind, RECURRING_KIND.name()));
@@ -137,7 +142,7 @@ public record WorkersRegistrar(
     }
 
     @SuppressWarnings("unchecked") // the bean has declared its type
-    private static <S> WorkerKind<S> kind(BeanFactory beans, WorkerBean bean) {
+    private static <S> WorkerKind<S> kind(BeanFactory beans, WorkerBean bean, KindSettings settings) {
         String kind = bean.kind();
         JsonMapper mapper = beans.getBeanProvider(JsonMapper.class)
                 .getIfUnique(() -> JsonMapper.builder().findAndAddModules().build());
@@ -148,7 +153,7 @@ public record WorkersRegistrar(
                         kind,
                         SingletonSupplier.of(() -> (Worker<S>) beans.getBean(bean.name(), Worker.class)),
                         states,
-                        bean.settings(beans),
+                        settings.ofKind(kind),
                         observer(beans, kind))
                 .withMessages(messages)
                 .pipelined(bean.isPipelined());

@@ -4,10 +4,8 @@ import dev.dispatch.engine.Engine;
 import dev.dispatch.engine.beans.WorkersRegistrar;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.settings.LibrarySetting;
-import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.testkit.ManualClock;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.engine.turn.recurring.JobSettings;
 import dev.dispatch.engine.turn.recurring.RecurringMethod;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
@@ -35,7 +33,6 @@ import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -107,17 +104,14 @@ class WorkersAutoConfiguration {
                 kinds -> {
                     if (isEnabled(settings)) {
                         UnknownSettings.warnInApplication(
-                                settings, kinds, WorkerSettings.class, otherSettings(settings, beans));
+                                settings,
+                                LibrarySetting.ALL.stream()
+                                        .map(setting -> setting.name().replace("dispatch.", ""))
+                                        .toList());
+                        kinds.checkKeys();
                     }
                 },
                 kind -> isEnabled(settings) ? beans.getBean(Engine.class).add(kind) : refusing(kind));
-    }
-
-    private static List<ConfigurationPropertyName> otherSettings(Environment settings, ListableBeanFactory beans) {
-        return Stream.concat(
-                        LibrarySetting.ALL.stream().map(setting -> ConfigurationPropertyName.of(setting.name())),
-                        RecurringMethod.findAll(beans).stream().flatMap(job -> JobSettings.namesOf(job.name(settings))))
-                .toList();
     }
 
     /** Runs before the application creates its beans, so nothing has touched its database yet. */

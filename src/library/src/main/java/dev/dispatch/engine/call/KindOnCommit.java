@@ -3,13 +3,9 @@ package dev.dispatch.engine.call;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.OutboxRow.Operation;
 import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
-import dev.dispatch.engine.store.outbox.writer.ListenerRows;
 import dev.dispatch.engine.store.outbox.writer.OutboxWriter;
-import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.worker.Workers;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,21 +26,6 @@ final class KindOnCommit<S> extends DeferredChanges<S> {
 
     void expectReactiveTransactions() {
         expectsReactiveTransactions = true;
-    }
-
-    /** Keeps a plain call from overtaking the {@link ListenerRows} of its worker. The call itself checks the name. */
-    void awaitListeners(@Nullable String name) {
-        OutboxWriter writer = workers.rosters.outbox();
-        if (writer != null && !writer.listenerRows().isEmpty() && name != null) {
-            writer.listenerRows().await(List.of(WorkerName.withSpaces(name)));
-        }
-    }
-
-    void awaitAllListeners() {
-        OutboxWriter writer = workers.rosters.outbox();
-        if (writer != null) {
-            writer.listenerRows().awaitAll();
-        }
     }
 
     @Override

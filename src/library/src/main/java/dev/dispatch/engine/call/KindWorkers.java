@@ -21,7 +21,6 @@ import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.Tombstone;
-import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.Ended;
@@ -119,7 +118,6 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public long enlist(Map<String, S> states) {
         rollbacks.requireNoTransaction("enlist");
-        states.keySet().forEach(onCommit::awaitListeners);
         return enlistInChunks(states);
     }
 
@@ -219,7 +217,6 @@ public class KindWorkers<S> implements Workers<S> {
     public void send(String name, WorkerMessage<S> message) {
         Message encoded = encoder.newMessage(name, message, clock.millis(), null);
         rollbacks.checkSend(encoded.key() != null);
-        onCommit.awaitListeners(name);
         deliver(encoded);
     }
 
@@ -232,7 +229,6 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public S call(String name, WorkerMessage<S> message) {
         requireNotPaused();
-        onCommit.awaitListeners(name);
         requireFreeToWait();
         Reply reply;
         try (CallerLimit.Wait wait = rosters.callerLimit().begin()) {
@@ -364,7 +360,6 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public S update(String name, UnaryOperator<S> change) {
         rollbacks.requireNoTransaction("update", "send");
-        onCommit.awaitListeners(name);
         return updater.update(name, change);
     }
 
@@ -372,7 +367,6 @@ public class KindWorkers<S> implements Workers<S> {
     public void put(String name, S state) {
         byte[] json = encoder.encode(name, state);
         rollbacks.requireNoTransaction("put");
-        onCommit.awaitListeners(name);
         updater.put(name, state, json, () -> enlistInChunks(Map.of(name, state)) > 0);
     }
 
@@ -395,20 +389,18 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public boolean terminate(String name) {
         rollbacks.requireNoTransaction("terminate");
-        onCommit.awaitListeners(name);
         return rosters.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0;
     }
 
     private boolean control(String name, CommandHandler.Control control) {
-        onCommit.awaitListeners(name);
         return rosters.change(
                         named(name),
                         part -> new WorkerCommand.ControlWorkers(UUID.randomUUID(), part, control, clock.millis()))
                 > 0;
     }
 
-    private static WorkerSelection named(String name) {
-        return WorkerSelection.named(List.of(WorkerName.withSpaces(name)));
+    private WorkerSelection named(String name) {
+        return WorkerSelection.named(List.of(encoder.checkLookup(name)));
     }
 
     // ---- Changes that belong to a commit
@@ -432,20 +424,18 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public Optional<Status<S>> find(String name) {
-        onCommit.awaitListeners(name);
-        return status(rosters.lookUp(WorkerName.withSpaces(name)).worker());
+        return status(rosters.lookUp(encoder.checkLookup(name)).worker());
     }
 
     @Override
     public Stream<Status<S>> stream() {
-        onCommit.awaitAllListeners();
         return rosters.workers().flatMap(worker -> status(worker).stream());
     }
 
     @Override
     public WorkerWatch watch(String name, Consumer<? super Optional<Status<S>>> listener) {
         Objects.requireNonNull(listener, "The listener is null");
-        return watches.add(WorkerName.withSpaces(name), this::status, listener);
+        return watches.add(encoder.checkLookup(name), this::status, listener);
     }
 
     private Optional<Status<S>> status(@Nullable WorkerSnapshot found) {
@@ -464,13 +454,11 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public Optional<Ended<S>> findEnded(String name) {
-        onCommit.awaitListeners(name);
-        String normalized = WorkerName.withSpaces(name);
-        if (rosters.lookUp(normalized).worker() != null) {
+        if (rosters.lookUp(encoder.checkLookup(name)).worker() != null) {
             return Optional.empty();
         }
         // A full save ends the rows of missing workers. It knows neither their cause nor their last state
-        return lastEnd(normalized).filter(end -> end.cause() != null).map(this::ended);
+        return lastEnd(name).filter(end -> end.cause() != null).map(this::ended);
     }
 
     /** Finds the end of a worker that is absent. Asks the roster first, because ends move from there to the store. */

@@ -10,7 +10,6 @@ import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.pool.CallerLimit;
-import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
@@ -111,7 +110,7 @@ final class StateUpdater<S> {
     }
 
     private @Nullable WorkerSnapshot snapshot(String name) {
-        return rosters.lookUp(WorkerName.withSpaces(name)).worker();
+        return rosters.lookUp(encoder.checkLookup(name)).worker();
     }
 
     private static IllegalStateException busyInTurn(String name) {

@@ -18,10 +18,15 @@ import org.jspecify.annotations.Nullable;
  */
 record WorkerEncoder<S>(WorkerKind<S> kind) {
 
-    /** Checks and normalizes the name of a new worker. */
+    /** Checks the name of a worker that may be new. */
     String checkName(String name) {
         Objects.requireNonNull(name, "The name of a worker is null");
-        return withNameInErrors(name, () -> new WorkerName(name).value());
+        return withNameInErrors(name, () -> WorkerName.requireNormal(name));
+    }
+
+    /** Checks the name of a worker that should exist. */
+    String checkLookup(String name) {
+        return withNameInErrors(name, () -> WorkerName.requireUnchanged(name));
     }
 
     /**
@@ -60,7 +65,7 @@ record WorkerEncoder<S>(WorkerKind<S> kind) {
             return withNameInErrors(name, () -> kind.write(name, state, before));
         } catch (UnplacedFieldsException e) {
             throw new WorkersUnavailableException(
-                    "'%s' (%s) is not updated. %s. Retry after the deploy, or give the elements of its collections an 'id'"
+                    "'%s' (%s) is not updated. %s. Retry after the deploy, or give the objects in its state an 'id'"
                             .formatted(name, kind.name(), e.getMessage()),
                     null);
         }

@@ -69,7 +69,7 @@ record ActionsController(KindLookup kinds) {
     ServerResponse terminate(ServerRequest request) {
         KindClient<?> kind = kinds.of(request);
         String name = Objects.requireNonNull(KindLookup.withName(request).get("name"));
-        WorkerSelection named = WorkerSelection.named(List.of(WorkerName.withSpaces(name)));
+        WorkerSelection named = WorkerSelection.named(List.of(WorkerName.requireUnchanged(name)));
         if (apply(request, kind, "terminate", named, UNLIMITED).workers() == 0) {
             throw KindLookup.noWorker(name);
         }
@@ -181,7 +181,7 @@ record ActionsController(KindLookup kinds) {
                                 .map(body::path)
                                 .allMatch(JsonNode::isString),
                 "The body must have the strings name, revision and state");
-        String name = WorkerName.withSpaces(body.get("name").stringValue());
+        String name = WorkerName.requireUnchanged(body.get("name").stringValue());
         for (int attempt = 0; attempt < EDIT_ATTEMPTS; attempt++) {
             WorkerSnapshot worker = kind.rosters().lookUp(name).worker();
             if (worker == null) {
@@ -223,7 +223,7 @@ record ActionsController(KindLookup kinds) {
                     "'names' must be at most " + PageRequest.MAX_SIZE + " strings");
             return WorkerSelection.named(names.valueStream()
                     .map(JsonNode::stringValue)
-                    .map(WorkerName::withSpaces)
+                    .map(WorkerName::requireUnchanged)
                     .toList());
         }
         String search = PageRequest.search(body.path("search").stringValue(""));

@@ -139,8 +139,8 @@ record MessageActionsController(KindLookup kinds, DeadLetterSearch search) {
         return new MessageSelection(
                 isDead,
                 body.has("name")
-                        ? WorkerSelection.named(
-                                List.of(WorkerName.withSpaces(body.get("name").stringValue())))
+                        ? WorkerSelection.named(List.of(
+                                WorkerName.requireUnchanged(body.get("name").stringValue())))
                         : WorkerSelection.matching(search),
                 body.has("id") ? Set.of(id(body.get("id").stringValue())) : Set.of(),
                 body.has("until") ? until(body.get("until").stringValue()) : Long.MAX_VALUE);

@@ -37,7 +37,7 @@ record MessagesController(KindLookup kinds, DeadLetterSearch search) {
         KindClient<?> kind = kinds.of(request);
         Map<String, String> parameters = KindLookup.withName(request, "page", "size");
         PageRequest page = page(parameters);
-        String name = WorkerName.withSpaces(Objects.requireNonNull(parameters.get("name")));
+        String name = WorkerName.requireUnchanged(Objects.requireNonNull(parameters.get("name")));
         int key = kind.rosters().key(name);
         MailQueries.Mailbox mailbox = kind.rosters()
                 .query(Set.of(key), new MailQueries.FindMailbox(name, page.page() * page.size(), page.size()))
@@ -69,7 +69,7 @@ record MessagesController(KindLookup kinds, DeadLetterSearch search) {
                         + " dead letters are listed. Find others by name, search or body");
         WorkerSelection workers = name == null
                 ? WorkerSelection.matching(page.search())
-                : WorkerSelection.named(List.of(WorkerName.withSpaces(name)));
+                : WorkerSelection.named(List.of(WorkerName.requireUnchanged(name)));
         MessageSelection selection = MessageSelection.deadLetters(workers);
         MailClient.DeadLetters found =
                 search.narrow(kind, selection, parameters.get("body")).deadLetters(selection, offset, page.size());

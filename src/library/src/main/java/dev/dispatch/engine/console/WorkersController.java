@@ -66,11 +66,10 @@ record WorkersController(
         Map<String, String> parameters = KindLookup.withName(request, "ended");
         String ended = parameters.getOrDefault("ended", "false");
         Assert.isTrue(ended.matches("true|false"), "ended must be true or false, not '" + ended + "'");
-        String given = Objects.requireNonNull(parameters.get("name"));
-        String name = WorkerName.withSpaces(given);
+        String name = WorkerName.requireUnchanged(Objects.requireNonNull(parameters.get("name")));
         WorkerSnapshot worker = Optional.ofNullable(kind.rosters().lookUp(name).worker())
                 .or(() -> ended.equals("true") ? kind.lastEnd(name) : Optional.empty())
-                .orElseThrow(() -> KindLookup.noWorker(given));
+                .orElseThrow(() -> KindLookup.noWorker(name));
         WorkerResource summary = worker.isAlive()
                 ? resources(kind, List.of(kind.rosters().locate(worker))).get(0)
                 : WorkerResource.ofEnded(worker);

@@ -36,7 +36,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.bind.Binder;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -88,7 +87,7 @@ public final class Rehearsal {
         };
         JsonMapper mapper = JsonMapper.shared();
         StateCodec<State> codec = new StateCodec<>(mapper, mapper.constructType(State.class));
-        return new WorkerKind<>(NAME, () -> worker, codec, WorkerSettings.of(new Binder(List.of()), NAME));
+        return new WorkerKind<>(NAME, () -> worker, codec, WorkerSettings.of(Map.of()));
     }
 
     private void enlistByOutbox() {

@@ -383,12 +383,12 @@ final class WorkerLifecycle {
 
     /**
      * Forgets an attempt that its instance could not run, for example because it lacks the job during a deploy. The
-     * turn is held for a while, and keeps its deadline and its id. If {@code next} comes from another schedule, it
-     * replaces the deadline instead.
+     * turn is held for a while, and keeps its deadline and its id. If a schedule has planned {@code next}, it replaces
+     * the deadline instead.
      */
     private void postpone(int slot, WorkerEntry entry, Deadline next) {
         abandon(slot, entry);
-        if (next.schedule() == entry.schedule()) {
+        if (next.schedule() == entry.schedule() && !next.isPlanned()) {
             hold(slot, workers.entry(slot), entry.holds().forTurn(next.at()));
         } else if (!entry.runs().addsTurn()) { // a call of run keeps the turn due
             reschedule(slot, workers.entry(slot), next);
@@ -535,7 +535,10 @@ final class WorkerLifecycle {
 
     // Changes that the engine makes by itself
 
-    /** Applies a schedule that a deploy has changed. Keeps the version, so that any other change wins a merge. */
+    /**
+     * Applies a schedule that a deploy has changed, or corrects a deadline. Keeps the version, so that any other change
+     * wins a merge.
+     */
     void reschedule(int slot, WorkerEntry entry, Deadline deadline) {
         EntryBuilder next = new EntryBuilder(entry);
         next.setSchedule(deadline);

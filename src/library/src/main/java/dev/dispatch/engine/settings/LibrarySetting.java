@@ -1,9 +1,12 @@
 package dev.dispatch.engine.settings;
 
+import dev.dispatch.grid.settings.DurationUnits;
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import java.util.List;
 import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.BindResult;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
@@ -50,7 +53,9 @@ public record LibrarySetting<T>(String name, Class<T> type, T byDefault) {
     /** Reads any property. Throws an {@link InvalidSettingsException} if its value does not fit the type. */
     public static <V> BindResult<V> bind(Environment settings, String name, Class<V> type) {
         try {
-            return Binder.get(settings).bind(name, type);
+            // Other durations than those of Dispatch follow the rules of Spring Boot
+            BindHandler handler = name.startsWith("dispatch") ? new DurationUnits(BindHandler.DEFAULT) : null;
+            return Binder.get(settings).bind(name, Bindable.of(type), handler);
         } catch (BindException e) {
             throw InvalidSettingsException.of(e);
         }

@@ -1,13 +1,10 @@
 package dev.dispatch.engine.settings;
 
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.StandardEnvironment;
 
@@ -56,13 +53,5 @@ public final class TestEnvironment {
     /** Whether this is an isolated test that asks for no store, so that the store of the application is ignored. */
     boolean dropsStore() {
         return isIsolated && !isSetByTest("dispatch.store.type", "dispatch.store.file", "dispatch.store.url");
-    }
-
-    /** Binds the settings of a kind. */
-    public Binder settingsOf(String kind, Map<String, Object> defaults) {
-        MutablePropertySources all = new MutablePropertySources(sources);
-        all.remove("configurationProperties");
-        all.addLast(new MapPropertySource("dispatchKindDefaults", defaults));
-        return Binder.get(new AbstractEnvironment(all) {});
     }
 }

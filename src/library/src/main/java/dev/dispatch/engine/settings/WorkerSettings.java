@@ -1,9 +1,8 @@
 package dev.dispatch.engine.settings;
 
+import dev.dispatch.grid.settings.DurationUnits;
 import dev.dispatch.grid.settings.InvalidSettingsException;
-import dev.dispatch.grid.settings.SettingNames;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -12,10 +11,7 @@ import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
-import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
-import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
-import org.springframework.boot.convert.DurationUnit;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -39,27 +35,22 @@ public record WorkerSettings(
         @DefaultValue("256") int limit,
         @DefaultValue("Infinity") double rate,
 
-        @DefaultValue("1m") @DurationUnit(ChronoUnit.SECONDS)
-        Duration timeout,
+        @DefaultValue("1m") Duration timeout,
 
-        @DefaultValue("1s") @DurationUnit(ChronoUnit.SECONDS)
-        Duration retryAfter,
+        @DefaultValue("1s") Duration retryAfter,
 
-        @DefaultValue("1h") @DurationUnit(ChronoUnit.SECONDS)
-        Duration maxRetryAfter,
+        @DefaultValue("1h") Duration maxRetryAfter,
 
         @DefaultValue("64KB") DataSize maxState,
         @DefaultValue("false") boolean virtualThreads,
         @DefaultValue("true") boolean awaitStore,
 
-        @DefaultValue("7d") @DurationUnit(ChronoUnit.SECONDS)
-        Duration keepEnded,
+        @DefaultValue("7d") Duration keepEnded,
 
         @Nullable Integer maxAttempts,
         @DefaultValue("1000") int maxMessages,
 
-        @DefaultValue("7d") @DurationUnit(ChronoUnit.SECONDS)
-        Duration keepKeys) {
+        @DefaultValue("7d") Duration keepKeys) {
     /** The cap of durations. Adding it to a time does not overflow, even in nanoseconds. */
     private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
@@ -98,18 +89,15 @@ public record WorkerSettings(
         return duration.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : duration;
     }
 
-    /** Reads the settings of a kind, and refuses the start if one is unknown or invalid. */
-    public static WorkerSettings of(Binder settings, String kind) {
-        return at(settings, SettingNames.ofKind(kind).toString());
-    }
-
-    /** Like {@link #of}, for the settings under any prefix. */
-    public static WorkerSettings at(Binder settings, String prefix) {
-        WorkerSettings bound = bind(settings, prefix);
+    /**
+     * Binds values by the names of their settings, such as {@code retry-after}. All other settings get their defaults.
+     *
+     * @throws InvalidSettingsException if a value is invalid
+     */
+    public static WorkerSettings of(Map<String, ?> values) {
+        WorkerSettings bound = bind(values);
         BiConsumer<String, String> refuse = (name, rule) -> {
-            String property = prefix + "." + name;
-            throw new InvalidSettingsException(
-                    property, settings.bind(property, String.class).get(), rule);
+            throw new InvalidSettingsException(name, values.get(name), rule);
         };
         if (bound.limit < 1) {
             refuse.accept("limit", "must be positive");
@@ -146,23 +134,11 @@ public record WorkerSettings(
         return bound;
     }
 
-    private static WorkerSettings bind(Binder settings, String prefix) {
+    private static WorkerSettings bind(Map<String, ?> values) {
         try {
-            return settings.bindOrCreate(
-                    prefix,
-                    Bindable.of(WorkerSettings.class),
-                    new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
+            return new Binder(new MapConfigurationPropertySource(values))
+                    .bindOrCreate("", Bindable.of(WorkerSettings.class), new DurationUnits(BindHandler.DEFAULT));
         } catch (BindException e) {
-            if (e.getCause() instanceof UnboundConfigurationPropertiesException unknown) {
-                throw new InvalidSettingsException(
-                        unknown.getUnboundProperties()
-                                .iterator()
-                                .next()
-                                .getName()
-                                .toString(),
-                        null,
-                        "is unknown; a kind has " + String.join(", ", SettingNames.of(WorkerSettings.class)));
-            }
             throw InvalidSettingsException.of(e);
         }
     }

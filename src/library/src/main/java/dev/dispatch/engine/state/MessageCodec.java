@@ -129,8 +129,9 @@ public final class MessageCodec {
     private static void requireNoUnknown(Collection<String> fields, String type) {
         if (!fields.isEmpty()) {
             throw new IllegalStateException(
-                    "This version does not know the field '%s' of %s. If the field was removed, name it in @JsonIgnoreProperties"
-                            .formatted(Collections.min(fields), type));
+                    "This version does not know the field '%s' of %s. If a newer version has added it, finish the deploy."
+                                    .formatted(Collections.min(fields), type)
+                            + " Only if the field was removed, name it in @JsonIgnoreProperties");
         }
     }
 
@@ -138,8 +139,9 @@ public final class MessageCodec {
         StateCodec<Object> codec = codecs.get(type);
         if (codec == null) {
             throw new IllegalStateException(
-                    "This version does not know the message type %s. If the class was renamed, keep that name with @JsonTypeName"
-                            .formatted(type));
+                    "This version does not know the message type %s. If a newer version has added it, finish the deploy."
+                                    .formatted(type)
+                            + " If the class was renamed, keep that name with @JsonTypeName");
         }
         return codec;
     }

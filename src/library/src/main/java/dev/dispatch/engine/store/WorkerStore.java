@@ -15,6 +15,7 @@ import dev.dispatch.engine.store.outbox.table.OutboxReader;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.engine.store.tables.DataSourceBeans;
+import dev.dispatch.engine.store.tables.FormerFileCheck;
 import dev.dispatch.engine.store.tables.InstanceTable;
 import dev.dispatch.engine.store.tables.KeyLookups;
 import dev.dispatch.engine.store.tables.KeyTable;
@@ -29,6 +30,7 @@ import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.member.PeerMessage;
 import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.ProcessShutdown;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.StoreLocation;
 import dev.dispatch.grid.sql.StoreException;
@@ -104,7 +106,10 @@ public final class WorkerStore {
      * @param application the beans of the application if its database is the store; else null
      */
     public static Optional<WorkerStore> open(
-            DispatchProperties properties, @Nullable ListableBeanFactory application, TaskFailures failures) {
+            DispatchProperties properties,
+            Set<String> kinds,
+            @Nullable ListableBeanFactory application,
+            TaskFailures failures) {
         if (application == null && StoreLocation.of(properties).isEmpty()) {
             return Optional.empty();
         }
@@ -122,8 +127,11 @@ public final class WorkerStore {
             connections = StoreConnections.to(bean, WorkerSchema.names(cluster));
             outbox = new OutboxInserter(connections.saves(), bean);
         } else {
-            connections = StoreConnections.to(
-                    StoreLocation.of(properties).orElseThrow(), settings, WorkerSchema.names(cluster));
+            StoreLocation location = StoreLocation.of(properties).orElseThrow();
+            if (location.file() != null && settings.file() == null) {
+                FormerFileCheck.run(location.file(), cluster, kinds);
+            }
+            connections = StoreConnections.to(location, settings, WorkerSchema.names(cluster));
         }
         WorkerTable table =
                 new WorkerTable(new WorkerSchema(connections.saves(), settings.initializeSchema()), cluster);
@@ -233,6 +241,10 @@ public final class WorkerStore {
             if (e.isPermanent()) {
                 close();
                 throw new StartRefusedException(String.valueOf(e.getMessage()));
+            }
+            if (ProcessShutdown.inProgress()) {
+                close();
+                throw e; // the stop has interrupted this thread, which is no outage
             }
             status.failed(String.valueOf(e.getMessage())); // the loop tries again
         } catch (RuntimeException e) {

@@ -35,7 +35,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.Assert;
 import tools.jackson.databind.JavaType;
@@ -88,7 +87,7 @@ public final class ManualRoster<S> implements KindConnection<S> {
     /** With default settings, and without application events. */
     public static <S> ManualRoster<S> of(Worker<S> worker, Class<S> state, ManualClock clock, JsonMapper mapper) {
         String name = clock.nextKindName();
-        WorkerSettings defaults = WorkerSettings.of(new Binder(List.of()), name);
+        WorkerSettings defaults = WorkerSettings.of(Map.of());
         JavaType type = mapper.constructType(state);
         MessageCodec messages = ReceiverTypes.messagesOf(
                 mapper, ResolvableType.forInstance(worker), worker.getClass().getName());

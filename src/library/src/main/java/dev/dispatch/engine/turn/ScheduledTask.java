@@ -1,7 +1,11 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.model.schedule.At;
+import dev.dispatch.engine.model.schedule.CronStepException;
+import dev.dispatch.engine.model.schedule.DeadlineCheck;
 import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.model.value.ManualRuns;
+import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
@@ -83,7 +87,40 @@ final class ScheduledTask<S> implements TurnTask<S> {
                 return new Ending(Outcome.POSTPONED, next, "The missed run belongs to a former schedule");
             }
         }
+        Deadline corrected = corrected(now);
+        if (corrected.at() > Math.max(now, deadline.at())) {
+            return new Ending(Outcome.POSTPONED, corrected, "A clock or a time zone has changed");
+        }
+        deadline = corrected;
         return null;
+    }
+
+    /** The deadline after a {@link DeadlineCheck}. A retry, and a turn that a caller has asked for, stay due. */
+    private Deadline corrected(long now) {
+        Timing cron = cronBeforeTurn();
+        if (entry.isFailing() || !entry.runs().equals(ManualRuns.NONE)) {
+            return deadline;
+        }
+        Deadline restored = DeadlineCheck.restored(worker, deadline, now);
+        return cron == null ? restored : DeadlineCheck.aligned(worker, restored, cron);
+    }
+
+    /**
+     * The schedule of a worker that may have a cron; otherwise null. A cron that is refused fails the attempt here,
+     * because after the turn, each retry would repeat its side effects.
+     */
+    private @Nullable Timing cronBeforeTurn() {
+        if (!ScheduleType.CRON.isTypeOf(deadline.schedule()) && deadline.schedule() != Deadline.UNKNOWN) {
+            return null;
+        }
+        try {
+            return kind.scheduleOf(worker);
+        } catch (CronStepException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            log.debug("The schedule of {} ({}) failed; its turn may repair the state", worker.name(), kind.name(), e);
+            return null;
+        }
     }
 
     @Override
@@ -175,7 +212,10 @@ final class ScheduledTask<S> implements TurnTask<S> {
     /** Gives up the run of a job for the next one, which still obeys a delay that the job has asked for. */
     private Ending skip(Timing timing, Failure failure, long nextRunAt) {
         long at = failure.retryAt() == null ? nextRunAt : timing.latestRetry(deadline, failure.retryAt() - 1);
-        return new Ending(Outcome.SKIPPED, timing.planned(at), failure.text());
+        Deadline next = timing.planned(at);
+        // A review would pull in a planned deadline that passes over other runs
+        return new Ending(
+                Outcome.SKIPPED, at > nextRunAt ? Deadline.chosen(at, next.schedule()) : next, failure.text());
     }
 
     /** Keeps the deadline of this attempt, so that the handler does not queue behind a backlog. */

@@ -12,7 +12,6 @@ import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.state.UnplacedFieldsException;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.observation.TracePropagator;
-import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.Pipelined;
 import dev.dispatch.worker.Receiver;
@@ -141,8 +140,8 @@ public record WorkerKind<S>(
     /**
      * Encodes a message, with a new id and the trace of the calling thread.
      *
-     * @throws IllegalArgumentException if the name or the key is invalid, if this kind does not receive the message, or
-     *     if the message is inexact or too large
+     * @throws IllegalArgumentException if the key is invalid, if this kind does not receive the message, or if the
+     *     message is inexact or too large
      */
     public Message newMessage(String workerName, WorkerMessage<S> message, long now, Message.@Nullable Caller caller) {
         Objects.requireNonNull(message, "The message is null");
@@ -152,7 +151,7 @@ public record WorkerKind<S>(
         }
         return new Message(
                 UUID.randomUUID(),
-                new WorkerName(workerName).value(),
+                workerName,
                 messages.typeOf(message),
                 requireAllowedSize("message", messages.write(message)),
                 requireValidKey(message.idempotencyKey()),

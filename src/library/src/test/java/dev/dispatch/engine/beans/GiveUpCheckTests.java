@@ -57,11 +57,11 @@ class GiveUpCheckTests {
 
         assertThat(log)
                 .containsOnlyOnce("never runs")
-                .contains("The GiveUpHandler of welcomeMails", "Set dispatch.workers.welcomemails.max-attempts");
+                .contains("The GiveUpHandler of welcomeMails", "Set dispatch.workers.welcomeMails.max-attempts");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"dispatch.workers.welcomemails.max-attempts=3", "dispatch.caller-only=true"})
+    @ValueSource(strings = {"dispatch.workers.welcomeMails.max-attempts=3", "dispatch.caller-only=true"})
     void handlerThatCanRunOrRunsElsewhereGetsNoWarning(String setting, CapturedOutput log) {
         application
                 .withPropertyValues(setting)

@@ -1,15 +1,16 @@
 package dev.dispatch.engine.boot;
 
+import dev.dispatch.engine.Engine;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.InstanceBuilder;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.worker.Worker;
 import java.util.Map;
+import java.util.Objects;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.LifecycleProcessor;
 import org.springframework.context.annotation.Bean;
@@ -28,7 +29,9 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 public class UnstartedApplication {
     public static InstanceBuilder in(DispatchExtension dispatch) {
         return dispatch.applicationWithoutCluster(UnstartedApplication.class)
-                .properties("logging.level.dev.dispatch.grid.settings=warn");
+                .properties(
+                        "logging.level.dev.dispatch.grid.settings=warn",
+                        "logging.level.dev.dispatch.worker.Workers=warn");
     }
 
     public static SpringApplicationBuilder in(DispatchExtension dispatch, Map<String, Object> variables) {
@@ -49,7 +52,10 @@ public class UnstartedApplication {
     }
 
     public static WorkerSettings settings(ApplicationContext application, String kind) {
-        return WorkerSettings.of(Binder.get(application.getEnvironment()), kind);
+        return Objects.requireNonNull(
+                        application.getBean(Engine.class).ownKinds().get(kind))
+                .kind()
+                .settings();
     }
 
     @Bean

@@ -75,7 +75,7 @@ class BadStatesTests {
 
     @Test
     void putEnlistsAWorkerOrReplacesItsState() {
-        customers.put(" Ada ", new Customer(Plan.FREE));
+        customers.put("Ada", new Customer(Plan.FREE));
         customers.pause("Ada");
         customers.put("Ada", new Customer(Plan.GOLD));
         assertThat(customers.stream())

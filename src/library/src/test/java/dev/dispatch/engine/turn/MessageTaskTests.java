@@ -12,6 +12,7 @@ import dev.dispatch.engine.cluster.protocol.WorkerCommand.RescheduleWorkers;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -294,7 +295,7 @@ class MessageTaskTests {
                         .next()
                         .run(loop.roster));
         ScheduleReview<String> review =
-                new ScheduleReview<>(loop.kind(), rosters, () -> Instant.ofEpochMilli(loop.now));
+                new ScheduleReview<>(loop.kind(), rosters, new WallClock(() -> Instant.ofEpochMilli(loop.now)));
         UUID self = UUID.randomUUID();
         loop.onMessage = turn -> {
             review.run(Set.of(0), self, List.of(self));

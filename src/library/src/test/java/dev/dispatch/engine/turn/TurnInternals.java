@@ -6,6 +6,7 @@ import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
+import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.turn.deploy.ScheduleReview;
 import dev.dispatch.engine.turn.observation.KindMetrics;
@@ -81,6 +82,6 @@ public final class TurnInternals {
     /** Reviews the schedules in one roster, as a process does that is alone after a deploy. */
     public static void reviewSchedules(
             WorkerKind<?> kind, RosterClient rosters, InstantSource clock, int key, UUID process) {
-        new ScheduleReview<>(kind, rosters, clock).run(Set.of(key), process, List.of(process));
+        new ScheduleReview<>(kind, rosters, new WallClock(clock)).run(Set.of(key), process, List.of(process));
     }
 }

@@ -9,6 +9,8 @@ import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.Slow;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** An application with the shutdown hook of Spring Boot is told to stop while its engine starts. */
 @Slow
@@ -36,9 +39,10 @@ class StopDuringStartTests {
             SpringApplication application = new InstanceBuilder(HookedApplication.class)
                     .inCluster(Integer.parseInt(arguments[0]))
                     .beans(HookedApplication.when(arguments[1], "getCluster", () -> {
-                        new Thread(() -> System.exit(SIGTERM_STATUS)).start();
+                        signal();
                         waitLikeHazelcast();
                     }))
+                    .singleton("database", new SlowDatabase())
                     .build();
             // Otherwise the process can end before Spring Boot has reported the failed start
             CompletableFuture<Boolean> reported = new CompletableFuture<>();
@@ -48,6 +52,25 @@ class StopDuringStartTests {
                 application.run(arguments);
             } finally {
                 reported.complete(true);
+            }
+        }
+
+        private static void signal() {
+            new Thread(() -> System.exit(SIGTERM_STATUS)).start();
+        }
+
+        /** The process stops while the first connection is being made. */
+        private static final class SlowDatabase extends DriverManagerDataSource {
+            @Override
+            public Connection getConnection() throws SQLException {
+                signal();
+                try {
+                    return new CompletableFuture<Connection>()
+                            .orTimeout(5, TimeUnit.SECONDS)
+                            .get();
+                } catch (InterruptedException | ExecutionException e) {
+                    throw new SQLException("interrupted", e);
+                }
             }
         }
 
@@ -65,7 +88,7 @@ class StopDuringStartTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"none, ClusterClock.of", "sqlite, MembershipService.start"})
+    @CsvSource({"none, ClusterClock.of", "sqlite, MembershipService.start", "application, DataSource.getConnection"})
     void stopIsQuiet(String store, String method, @TempDir Path folder) throws Exception {
         assertStopsQuietly(store, method, folder);
     }
@@ -100,7 +123,10 @@ class StopDuringStartTests {
                 .start();
         try {
             assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
-            assertThat(log).content().doesNotContain(" ERROR ", "\tat ").contains("Stopped during the start");
+            assertThat(log)
+                    .content()
+                    .doesNotContain(" ERROR ", "\tat ", "the store is away")
+                    .contains("Stopped during the start");
             assertThat(process.exitValue()).isEqualTo(SIGTERM_STATUS);
         } finally {
             process.destroyForcibly();

@@ -39,6 +39,10 @@ class InvalidSettingsTests {
             dispatch.workers.devices.timeout=-9999999999999d | must be at least 1ms
             dispatch.workers.devices.retry-after=5us        | must be at least 1ms
             dispatch.workers.devices.max-retry-after=0      | must be at least 1ms
+            dispatch.workers.devices.retry-after=2000       | needs a unit, as in 2000ms, 2000s, 2000m, 2000h or 2000d
+            dispatch.workers.devices.keep-keys=14           | needs a unit, as in 14ms, 14s, 14m, 14h or 14d
+            dispatch.workers.devices.keep-keys=1M           | could mean minutes or months; write 1m for minutes, or days such as 30d
+            dispatch.cluster.failure-detection=5000         | needs a unit, as in 5000ms, 5000s, 5000m, 5000h or 5000d
             dispatch.workers.devices.max-state=0KB          | must be positive
             dispatch.workers.devices.max-state=9999999999TB | must be a size such as 64KB
             dispatch.workers.devices.await-store=perhaps    | must be true or false
@@ -72,7 +76,6 @@ class InvalidSettingsTests {
         assertThatThrownBy(() -> script.in(dispatch).run("--dispatch.workers.jobs.limit=-1"))
                 .hasRootCauseMessage("dispatch.workers.jobs.limit=-1: must be positive");
         assertThatThrownBy(() -> script.in(dispatch).run("--dispatch.workers.jobs.timout=5s"))
-                .rootCause()
                 .hasMessageContaining("dispatch.workers.jobs.timout");
     }
 

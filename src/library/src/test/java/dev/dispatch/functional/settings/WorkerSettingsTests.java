@@ -7,6 +7,7 @@ import dev.dispatch.engine.boot.UnstartedApplication;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.turn.limits.RetryBackoff;
 import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Worker;
 import java.time.Duration;
 import java.util.List;
@@ -18,8 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -31,6 +30,12 @@ class WorkerSettingsTests {
     static class MoreKinds {
         @Bean
         Worker<String> deviceWorker() {
+            return (state, turn) -> state;
+        }
+
+        @Bean
+        @Kind("invoices")
+        Worker<String> billingWorker() {
             return (state, turn) -> state;
         }
 
@@ -49,6 +54,7 @@ class WorkerSettingsTests {
         "deviceWorker, dispatch.workers.device-worker.retryAfter",
         "deviceWorker, DISPATCH_WORKERS_DEVICEWORKER_RETRYAFTER",
         "deviceWorker, DISPATCH_WORKERS_DEVICEWORKER_RETRY_AFTER",
+        "deviceWorker, DISPATCH_WORKERS_DEVICE_WORKER_RETRY_AFTER",
         "mail-sender, dispatch.workers.mail-sender.retry_after",
         "mail-sender, DISPATCH_WORKERS_MAILSENDER_RETRYAFTER",
         "mail-sender, DISPATCH_WORKERS_MAIL_SENDER_RETRY_AFTER"
@@ -63,31 +69,42 @@ class WorkerSettingsTests {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            dispatch.workers.devcies.limit       | deviceWorker, devices, mail-sender
-            dispatch.workers.limit               | deviceWorker, devices, mail-sender
-            DISPATCH_WORKERS_DEVCIES_LIMIT       | DEVICES, DEVICEWORKER, MAILSENDER
-            DISPATCH_WORKERS_DEVICE_WORKER_LIMIT | DEVICES, DEVICEWORKER, MAILSENDER
+            dispatch.workers.devcies.limit       | dispatch.workers.devices.limit
+            dispatch.workers.device.limit        | dispatch.workers.devices.limit
+            dispatch.worker.devices.limit        | dispatch.workers.devices.limit
+            dispatch.recurring.devices.timeout   | dispatch.workers.devices.timeout
+            dispatch.workers.billingWorker.limit | dispatch.workers.invoices.limit
+            dispatch.workers.limit               | dispatch.workers.mail-sender.limit
+            DISPATCH_WORKERS_DEVCIES_LIMIT       | DISPATCH_WORKERS_DEVICES_LIMIT
+            DISPATCH_WORKERS_DEVICES_LIMT        | DISPATCH_WORKERS_DEVICES_LIMIT
             """)
-    void settingOfAnUnknownKindIsNamedWithTheKinds(String name, String kinds, CapturedOutput output) {
-        start(name, "7").close();
-
-        assertThat(warnings(output))
-                .singleElement()
-                .asString()
-                .contains(name)
-                .endsWith("there is no such kind; the kinds are " + kinds);
+    void nearMissIsRefusedWithTheRightName(String name, String right) {
+        assertThatThrownBy(() -> start(name, "7"))
+                .hasMessageStartingWith(name + ": would have no effect; rename it to ")
+                .hasMessageEndingWith(right + ", or remove it");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "dispatch.cluster.nmae",
-                "dispatch.pasword",
-                "dispatch.store",
-                "dispatch.web.enable",
-                "dispatch.worker.devices.limit",
-                "DISPATCH_WORKERS_DEVICES_LIMT"
+                "dispatch.workers.orders.limit",
+                "dispatch.workers.devices2.limit",
+                "DISPATCH_WORKERS_DEVICES_EU_LIMIT",
+                "DISPATCH_WORKERS_SERVICE_HOST"
             })
+    void settingOfAnAbsentKindIsNamedWithTheKinds(String name, CapturedOutput output) {
+        start(name, "7").close();
+
+        assertThat(warnings(output))
+                .singleElement()
+                .asString()
+                .endsWith(
+                        name
+                                + " has no effect; the kinds of this application are: deviceWorker, devices, invoices, mail-sender");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dispatch.cluster.nmae", "dispatch.pasword", "dispatch.store", "dispatch.web.enable"})
     void mistypedSettingIsNamedWithoutItsValue(String name, CapturedOutput output) {
         start(name, "sesame").close();
 
@@ -105,6 +122,7 @@ class WorkerSettingsTests {
         "dispatch.cluster.minimumInstances, 2",
         "dispatch.web.enabled, false",
         "dispatch.workers, ''",
+        "DISPATCH_RECURRING_KIND, jobs",
         "DISPATCH_JAVA_OPTS, -Xmx1g"
     })
     void otherSettingsGetNoWarning(String name, String value, CapturedOutput output) {
@@ -117,7 +135,7 @@ class WorkerSettingsTests {
     void onlyVariablesWithTheEnvironmentPrefixAreNamed(CapturedOutput output) {
         Map<String, Object> variables = Map.of(
                 "SHOP_DISPATCH_WORKERS_DEVICES_LIMIT", "7",
-                "SHOP_DISPATCH_WORKERS_DEVCIES_LIMIT", "7",
+                "SHOP_DISPATCH_WORKERS_ORDERS_LIMIT", "7",
                 "DISPATCH_WORKERS_OTHERS_LIMIT", "7");
 
         try (ConfigurableApplicationContext application = UnstartedApplication.in(dispatch, variables)
@@ -126,13 +144,13 @@ class WorkerSettingsTests {
             assertThat(UnstartedApplication.settings(application, "devices").limit())
                     .isEqualTo(7);
         }
-        assertThat(warnings(output)).singleElement().asString().contains("SHOP_DISPATCH_WORKERS_DEVCIES_LIMIT");
+        assertThat(warnings(output)).singleElement().asString().contains("SHOP_DISPATCH_WORKERS_ORDERS_LIMIT");
     }
 
     @Test
     void mistypedArgumentOfAKindIsRefused() {
         assertThatThrownBy(() -> start("dispatch.workers.devices.timout", "5s"))
-                .hasRootCauseMessage("dispatch.workers.devices.timout: is unknown; a kind has limit, rate, timeout, "
+                .hasMessage("dispatch.workers.devices.timout: is unknown; a kind has limit, rate, timeout, "
                         + "retry-after, max-retry-after, max-state, virtual-threads, await-store, keep-ended, "
                         + "max-attempts, max-messages, keep-keys");
     }
@@ -141,12 +159,12 @@ class WorkerSettingsTests {
     @ValueSource(strings = {"9999999999999d", "9223372036854775807ms", "200000d"})
     void hugeValuesAreCappedBelowAnOverflow(String duration) {
         Map<String, String> values = Map.of(
-                "dispatch.workers.devices.limit", "" + Integer.MAX_VALUE,
-                "dispatch.workers.devices.timeout", duration,
-                "dispatch.workers.devices.retry-after", duration,
-                "dispatch.workers.devices.max-retry-after", duration);
+                "limit", "" + Integer.MAX_VALUE,
+                "timeout", duration,
+                "retry-after", duration,
+                "max-retry-after", duration);
 
-        WorkerSettings settings = WorkerSettings.of(new Binder(new MapConfigurationPropertySource(values)), "devices");
+        WorkerSettings settings = WorkerSettings.of(values);
 
         Duration century = Duration.ofDays(36_500);
         assertThat(settings.limit()).isEqualTo(1_000_000_000);
@@ -167,7 +185,7 @@ class WorkerSettingsTests {
     private static List<String> warnings(CapturedOutput output) {
         return output.getAll()
                 .lines()
-                .filter(line -> line.contains(" has no effect "))
+                .filter(line -> line.contains(" has no effect"))
                 .toList();
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dispatch.engine.boot.EngineInternals;
 import dev.dispatch.engine.boot.UnstartedApplication;
+import dev.dispatch.engine.store.tables.FormerFileCheck;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.InstanceBuilder;
 import dev.dispatch.fixtures.ScriptedJobs;
@@ -15,7 +16,10 @@ import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.assertj.core.api.AbstractThrowableAssert;
@@ -75,6 +79,39 @@ class DefaultStoreTests {
 
         assertThat(TestDatabase.names("jdbc:sqlite:" + file, "dispatch_workers"))
                 .containsExactly("Ada");
+    }
+
+    @Test
+    void newDefaultFileBesideTheWorkersOfAFormerNameIsRefused() throws IOException {
+        Path former = folder.resolve("shop.db");
+        Path renamed = folder.resolve("store.db");
+        jobsOf(application().run("--dispatch.store.file=" + former)).enlist("Ada", "works");
+        dispatch.closeInstances();
+        Files.writeString(folder.resolve("other.db"), "no database");
+
+        FormerFileCheck.run(renamed, "store", Set.of("another-kind"));
+        assertThatThrownBy(() -> FormerFileCheck.run(renamed, "store", Set.of("jobs")))
+                .hasMessageStartingWith(renamed + " does not exist, but " + former + " has workers");
+        assertThat(renamed).doesNotExist();
+
+        var instance = application().run("--dispatch.store.file=" + former, "--dispatch.cluster.name=store");
+        assertThat(jobsOf(instance).find("Ada")).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void driverThatForcesBinaryResultsIsRefusedByName(boolean isOwnUrl) {
+        String url = TestDatabase.POSTGRESQL.create(folder) + "?prepareThreshold=-1";
+
+        assertRefused(
+                        isOwnUrl
+                                ? application()
+                                        .properties(
+                                                "dispatch.store.url=" + url,
+                                                "dispatch.store.username=" + PostgresqlServer.USER,
+                                                "dispatch.store.password=" + PostgresqlServer.PASSWORD)
+                                : withDatabase(url))
+                .hasMessageContaining("prepareThreshold=-1");
     }
 
     @Test

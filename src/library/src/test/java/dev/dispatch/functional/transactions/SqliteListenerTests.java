@@ -16,6 +16,7 @@ import dev.dispatch.worker.Workers;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -192,35 +192,14 @@ class SqliteListenerTests {
 
     @ParameterizedTest
     @MethodSource("managersAndPhases")
-    void requestSeesTheMessageOfItsListener(PlatformTransactionManager manager, TransactionPhase phase) {
+    void messageOfAListenerArrives(PlatformTransactionManager manager, TransactionPhase phase) {
         for (int request = 0; request < 5; request++) {
             String name = newName();
 
             shop.order(manager, name, phase, () -> shop.journals.onCommit().send(name, new Entry("listener ")));
 
-            assertThat(shop.journals.find(name)).isPresent();
-            assertThat(shop.journals.call(name, new Entry("request"))).isEqualTo("listener request");
+            await().untilAsserted(() -> assertThat(shop.journal(name)).isEqualTo("listener "));
             assertThat(shop.orders(name)).isEqualTo(phase == TransactionPhase.AFTER_ROLLBACK ? 0 : 1);
-        }
-    }
-
-    /** Without {@code find} before it, which would wait for the message itself. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void firstCallOfTheRequestFollowsTheMessage(boolean enlists) {
-        for (int request = 0; request < 10; request++) {
-            String name = newName();
-
-            shop.order(
-                    managers.get(0),
-                    name,
-                    TransactionPhase.AFTER_COMMIT,
-                    () -> shop.journals.onCommit().send(name, new Entry("listener ")));
-
-            if (enlists) {
-                assertThat(shop.journals.enlist(name, "late ")).isFalse();
-            }
-            assertThat(shop.journals.call(name, new Entry("request"))).isEqualTo("listener request");
         }
     }
 
@@ -239,7 +218,7 @@ class SqliteListenerTests {
             });
         });
 
-        assertThat(shop.journals.call(name, new Entry("end"))).isEqualTo("row row row end");
+        await().untilAsserted(() -> assertThat(shop.journal(name)).isEqualTo("row row row "));
         assertThat(shop.orders(name + " done")).isEqualTo(3);
     }
 
@@ -281,17 +260,23 @@ class SqliteListenerTests {
     }
 
     @Test
-    void requestSeesTheMessageOfAListenerThatHeldTheOnlyConnection(@TempDir Path folder) {
+    void findAfterAListenerNeedsNoConnection(@TempDir Path folder) {
         Shop small = new Shop(folder, 1);
+        small.pool
+                .getHikariConfigMXBean()
+                .setConnectionTimeout(Duration.ofHours(1).toMillis());
+        for (String name : List.of("Ada", "Bob")) {
+            small.order(
+                    new JdbcTransactionManager(small.pool),
+                    name,
+                    TransactionPhase.AFTER_COMMIT,
+                    () -> small.journals.onCommit().send(name, new Entry("listener")));
+        }
 
-        small.order(
-                new JdbcTransactionManager(small.pool),
-                "Ada",
-                TransactionPhase.AFTER_COMMIT,
-                () -> small.journals.onCommit().send("Ada", new Entry("listener")));
-
-        assertThat(small.journals.stream()).hasSize(1);
-        await().untilAsserted(() -> assertThat(small.journal("Ada")).isEqualTo("listener"));
+        // Each find would wait for the connection of its own row mapper
+        await().untilAsserted(() -> assertThat(
+                        small.sql.query("SELECT name FROM orders", (row, index) -> small.journal(row.getString(1))))
+                .containsExactly("listener", "listener"));
         small.instance.close();
         small.pool.close();
     }

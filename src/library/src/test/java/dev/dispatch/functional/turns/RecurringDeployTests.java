@@ -141,7 +141,6 @@ class RecurringDeployTests {
                 "--hanging=1d",
                 "--dispatch.recurring.hanging.timeout=50ms",
                 "--dispatch.recurring.hanging.max-attempts=1",
-                "--dispatch.recurring.hanging.limit=1",
                 "--spring.main.lazy-initialization=true");
         Queue<WorkerGaveUpEvent> events = instance.getBean(Application.class).events;
         assertThat(events).isEmpty();
@@ -150,9 +149,7 @@ class RecurringDeployTests {
 
         await().until(() -> !events.isEmpty());
         assertThat(events.element().failure()).contains("dispatch.recurring.hanging.timeout");
-        assertThat(log)
-                .contains("hanging.limit has no effect", "the jobs are hanging, report, sweep, and each has timeout")
-                .doesNotContain("timeout has no effect");
+        assertThat(log).doesNotContain("has no effect");
     }
 
     @Test

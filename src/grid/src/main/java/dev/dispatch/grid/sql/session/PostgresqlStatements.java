@@ -9,7 +9,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * What the statements of the store need on PostgreSQL. Changes nothing in the session, which may belong to the
- * application. Only {@link #appliesTo} and {@link #onPrimary} work without the driver.
+ * application. Only {@link #appliesTo} and the public methods work without the driver.
  */
 public final class PostgresqlStatements {
     private static final boolean HAS_DRIVER =
@@ -52,6 +52,11 @@ public final class PostgresqlStatements {
     /** False if the driver names no statements, as is the default for {@code dispatch.store.url}. */
     static boolean keepsPlans(Connection connection) throws SQLException {
         return connection.unwrap(PGConnection.class).getPrepareThreshold() != 0;
+    }
+
+    /** With {@code prepareThreshold=-1}, the driver mixes up the columns of statements that share a round trip. */
+    public static boolean forcesBinaryResults(Connection connection) throws SQLException {
+        return appliesTo(connection) && connection.unwrap(PGConnection.class).getPrepareThreshold() < 0;
     }
 
     /** Unlike {@link Statement#cancel}, this does not block the running statement while the server is unreachable. */

@@ -16,12 +16,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.ConcurrentLruCache;
 
 /**
- * Turns at the times of a cron expression in a zone. Spring finds the local times, and this class handles daylight
- * saving time.
+ * Turns at the times of a cron expression in a zone. {@link CronTimes} has the local times, and this class handles
+ * daylight saving time.
  */
 public final class Cron extends Timing {
     private record Key(String expression, ZoneId zone) {}
@@ -39,7 +38,7 @@ public final class Cron extends Timing {
     private static final ConcurrentLruCache<Key, Cron> PARSED = new ConcurrentLruCache<>(4_096, Cron::new);
 
     private final Key key;
-    private final CronExpression times;
+    private final CronTimes times;
     private final ZoneRules zone;
 
     private Cron(Key key) {
@@ -48,7 +47,7 @@ public final class Cron extends Timing {
                 UUID.nameUUIDFromBytes((key.expression() + " " + key.zone().getId()).getBytes(UTF_8))
                         .getLeastSignificantBits());
         this.key = key;
-        this.times = CronExpression.parse(key.expression());
+        this.times = new CronTimes(key.expression());
         this.zone = key.zone().getRules();
         if (times.next(ANY_TIME) == null) {
             // No exception: such an expression is a common way to switch a job off
@@ -88,6 +87,21 @@ public final class Cron extends Timing {
     @Override
     long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread) {
         return dueAt <= now && after(dueAt - 1) == dueAt ? dueAt : next(lastDueAt, now);
+    }
+
+    @Override
+    long soonest(long time, long lastDueAt, long now) {
+        return firstNotTaken(after(now), time, lastDueAt);
+    }
+
+    @Override
+    long nearest(long time, long lastDueAt) {
+        long later = after(time - 1);
+        if (later == time || later == Roster.NEVER) {
+            return time;
+        }
+        long earlier = after(time - (later - time));
+        return lastDueAt < earlier && earlier < time ? earlier : later;
     }
 
     /** The first time after {@code millis}. Searches the periods between the zone's clock changes one by one. */

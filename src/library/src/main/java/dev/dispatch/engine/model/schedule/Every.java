@@ -76,6 +76,11 @@ public final class Every extends Timing {
         return dueAt - now <= interval ? dueAt : first(now, spread);
     }
 
+    @Override
+    long soonest(long time, long lastDueAt, long now) {
+        return firstNotTaken(now + 1 + Math.floorMod(time - now - 1, interval), time, lastDueAt);
+    }
+
     private long following(long dueAt) {
         return interval == ENDLESS ? Roster.NEVER : roundDown(dueAt + interval);
     }

@@ -36,6 +36,11 @@ public final class Once extends Timing {
         return lastDueAt == WorkerEntry.NO_TURN ? now : Roster.NEVER;
     }
 
+    @Override
+    long soonest(long time, long lastDueAt, long now) {
+        return now;
+    }
+
     /** An update makes a turn due even if the schedule has not changed. */
     @Override
     public Deadline afterUpdate(Deadline before, long lastDueAt, long now) {

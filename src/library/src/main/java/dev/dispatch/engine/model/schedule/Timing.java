@@ -61,6 +61,39 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
      */
     abstract long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread);
 
+    /** The time that should come next by the present clock, if {@code time} is planned. */
+    long soonest(long time, long lastDueAt, long now) {
+        return time;
+    }
+
+    /**
+     * For a repeating schedule: {@code first}, or the time after it if the last turn has taken its place. That turn may
+     * have been somewhat earlier, because the offset of a zone can change.
+     */
+    final long firstNotTaken(long first, long planned, long lastDueAt) {
+        if (first >= planned) {
+            return planned;
+        }
+        long second = next(first, first);
+        return first - (second - first) / 2 < lastDueAt && lastDueAt < second ? second : first;
+    }
+
+    /**
+     * The planned time, or an earlier one if a clock that was ahead has put it beyond the next time of this schedule.
+     */
+    final long pulledIn(long time, long lastDueAt, long now) {
+        if (time == Roster.NEVER || time <= now + WallClock.TOLERANCE_MILLIS) {
+            return time;
+        }
+        long soonest = soonest(time, lastDueAt, now);
+        return soonest < time - WallClock.TOLERANCE_MILLIS ? soonest : time;
+    }
+
+    /** The time of this schedule that a stored time stands for. The two differ if the rules of a zone have changed. */
+    long nearest(long time, long lastDueAt) {
+        return time;
+    }
+
     final boolean hasTypeOf(Deadline deadline) {
         return Long.numberOfTrailingZeros(deadline.schedule() ^ fingerprint) >= ScheduleType.BITS;
     }
@@ -97,7 +130,8 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
     public final Deadline afterTurn(Deadline taken, long now) {
         long next = next(taken.at(), now);
         boolean isExtra = isScheduleOf(taken) && taken.at() < taken.plannedAt() && taken.plannedAt() != Roster.NEVER;
-        return Deadline.planned(isExtra && next != Roster.NEVER ? taken.plannedAt() : next, fingerprint);
+        long time = isExtra && next != Roster.NEVER ? taken.plannedAt() : next;
+        return planned(isExtra || taken.at() > now ? pulledIn(time, taken.at(), now) : time);
     }
 
     /** The latest time for the retry of a failed turn: the next time of this schedule that is still to come. */
@@ -123,6 +157,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
             return before;
         }
         long planned = nextAfterUpdate(before.at(), lastDueAt, now);
+        planned = lastDueAt > now ? pulledIn(planned, lastDueAt, now) : planned;
         boolean isRequested = before.at() <= now && !before.isPlanned() && before.schedule() != Deadline.UNKNOWN;
         return new Deadline(isRequested ? Math.min(before.at(), planned) : planned, fingerprint, planned);
     }

@@ -21,7 +21,7 @@ public enum ScheduleType {
         return value << BITS | code;
     }
 
-    boolean isTypeOf(long fingerprint) {
+    public boolean isTypeOf(long fingerprint) {
         return (fingerprint & ((1 << BITS) - 1)) == code;
     }
 }

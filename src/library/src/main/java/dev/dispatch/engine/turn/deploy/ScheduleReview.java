@@ -2,7 +2,9 @@ package dev.dispatch.engine.turn.deploy;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
+import dev.dispatch.engine.model.schedule.DeadlineCheck;
 import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -11,39 +13,49 @@ import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies schedules that a deploy has changed to the waiting workers of one kind. Only the youngest instance reviews,
- * because it has the version that is being deployed. The review starts again when an instance leaves, because that
- * instance may have set deadlines by the old version. Not thread-safe.
+ * Corrects the deadlines of the waiting workers of one kind. Not thread-safe.
+ *
+ * <p>After a deploy, only the youngest instance reviews, because it has the version that is being deployed. The review
+ * starts again when an instance leaves, because that instance may have set deadlines by the old version.
+ *
+ * <p>Any instance reviews when its clock is set back. It then makes only the {@link DeadlineCheck}, because it may have
+ * the old version.
  */
 public final class ScheduleReview<S> {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final WorkerKind<S> kind;
     private final RosterClient rosters;
-    private final InstantSource clock;
+    private final WallClock clock;
     private final Set<Integer> reviewed = new HashSet<>();
+
+    /** The rosters that may have deadlines from before the clock was set back. */
+    private final Set<Integer> unchecked = new HashSet<>();
+
     private List<UUID> processes = List.of();
+    private int clockSteps;
 
     /** What one run has found. */
     private static final class Findings {
         int moved;
+        int corrected;
         int kept;
         int failed;
         String firstFailure = "";
     }
 
-    public ScheduleReview(WorkerKind<S> kind, RosterClient rosters, InstantSource clock) {
+    public ScheduleReview(WorkerKind<S> kind, RosterClient rosters, WallClock clock) {
         this.kind = kind;
         this.rosters = rosters;
         this.clock = clock;
@@ -58,61 +70,54 @@ public final class ScheduleReview<S> {
         boolean hasLeft = !present.containsAll(processes);
         processes = present;
         // After a loss, the turns of the failover come first
-        if (hasLeft || present.isEmpty() || !present.get(present.size() - 1).equals(self)) {
+        boolean appliesDeploy = !hasLeft
+                && !present.isEmpty()
+                && present.get(present.size() - 1).equals(self);
+        if (!appliesDeploy) {
             reviewed.clear();
-            return;
         }
         Findings findings = new Findings();
         try {
             for (int key : keys) {
-                if (!reviewed.contains(key)
-                        && rosters.pages(key)
-                                        .filter(page -> !review(key, page, findings))
-                                        .count()
-                                == 0) {
-                    reviewed.add(key);
+                boolean isDue = unchecked.contains(key) || (appliesDeploy && !reviewed.contains(key));
+                if (isDue && review(key, appliesDeploy, findings)) {
+                    unchecked.remove(key);
+                    if (appliesDeploy) {
+                        reviewed.add(key);
+                    }
                 }
             }
         } catch (WorkersUnavailableException e) {
             log.debug("Could not review the schedules of {}; retrying", kind.name(), e);
         }
         report(findings);
+        // The check follows in the next run, when the results with the wrong time have reached their rosters
+        int steps = clock.stepsBack();
+        if (steps != clockSteps) {
+            clockSteps = steps;
+            unchecked.addAll(keys);
+        }
     }
 
     /** Returns false if a worker has changed meanwhile, and needs another review. */
-    private boolean review(int key, List<WorkerSnapshot> page, Findings findings) {
+    private boolean review(int key, boolean appliesDeploy, Findings findings) {
+        return rosters.pages(key)
+                        .filter(page -> !review(key, page, appliesDeploy, findings))
+                        .count()
+                == 0;
+    }
+
+    private boolean review(int key, List<WorkerSnapshot> page, boolean appliesDeploy, Findings findings) {
         long now = clock.millis();
         List<CommandHandler.NewDeadline> changes = new ArrayList<>();
         boolean isComplete = true;
         for (WorkerSnapshot worker : page) {
             WorkerEntry entry = WorkerEntry.of(worker);
-            boolean isMissed = entry.attempt() == null && kind.isMissedRun(entry, worker.nextTurnAt());
-            if ((!isMissed && WorkerKind.isTurnPending(entry, worker.nextTurnAt(), now))
-                    || kind.isUnknownJob(worker.name())) {
-                continue;
-            }
-            try {
-                Deadline before = entry.deadline(worker.nextTurnAt());
-                Timing timing = kind.timing(kind.read(worker).state());
-                Deadline next = isMissed
-                        ? timing.afterMissedRun(before, entry.lastDueAt(), now)
-                        : WorkerKind.afterDeploy(worker.name(), entry, worker.nextTurnAt(), timing, now);
-                if (entry.isReceiving() && !next.equals(before)) {
-                    isComplete = false; // the message applies the schedule only if it succeeds
-                    continue;
-                }
-                if (!next.equals(before)) {
-                    changes.add(new CommandHandler.NewDeadline(worker.name(), entry.revision(), next));
-                }
-                findings.moved += next.at() == before.at() ? 0 : 1;
-                findings.kept += timing.isScheduleOf(next) ? 0 : 1;
-            } catch (RuntimeException e) {
-                log.debug("Could not review the schedule of {} ({})", worker.name(), kind.name(), e);
-                if (findings.failed++ == 0) {
-                    findings.firstFailure = e instanceof UnreadableStateException
-                            ? String.valueOf(e.getMessage())
-                            : worker.name() + ": " + e;
-                }
+            Deadline next = newDeadline(worker, appliesDeploy, now, findings);
+            if (next != null && entry.isReceiving()) {
+                isComplete = false; // the message applies the schedule only if it succeeds
+            } else if (next != null) {
+                changes.add(new CommandHandler.NewDeadline(worker.name(), entry.revision(), next));
             }
         }
         boolean areApplied = changes.isEmpty()
@@ -120,9 +125,57 @@ public final class ScheduleReview<S> {
         return isComplete && areApplied;
     }
 
+    /** Null if the deadline stays. */
+    private @Nullable Deadline newDeadline(WorkerSnapshot worker, boolean appliesDeploy, long now, Findings findings) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        int count = entry.isReceiving() ? 0 : 1; // a busy receiver counts when it is at rest
+        if (entry.isFailing()) {
+            long retryAt = DeadlineCheck.ofRetry(worker, now);
+            if (retryAt == worker.nextTurnAt()) {
+                return null;
+            }
+            findings.corrected += count;
+            return new Deadline(retryAt, entry.schedule(), entry.plannedAt());
+        }
+        boolean isMissed = appliesDeploy && entry.attempt() == null && kind.isMissedRun(entry, worker.nextTurnAt());
+        if ((!isMissed && WorkerKind.isTurnPending(entry, worker.nextTurnAt(), now))
+                || kind.isUnknownJob(worker.name())) {
+            return null;
+        }
+        try {
+            Deadline before = entry.deadline(worker.nextTurnAt());
+            Timing timing = kind.timing(kind.read(worker).state());
+            Deadline deployed = before;
+            if (isMissed) {
+                deployed = timing.afterMissedRun(before, entry.lastDueAt(), now);
+            } else if (appliesDeploy) {
+                deployed = WorkerKind.afterDeploy(worker.name(), entry, worker.nextTurnAt(), timing, now);
+            }
+            Deadline next = DeadlineCheck.ofWaiting(worker, deployed, timing, now);
+            findings.moved += deployed.at() == before.at() ? 0 : count;
+            findings.corrected += next.equals(deployed) ? 0 : count;
+            findings.kept += appliesDeploy && !timing.isScheduleOf(next) ? 1 : 0;
+            return next.equals(before) ? null : next;
+        } catch (RuntimeException e) {
+            log.debug("Could not review the schedule of {} ({})", worker.name(), kind.name(), e);
+            if (findings.failed++ == 0) {
+                findings.firstFailure = e instanceof UnreadableStateException
+                        ? String.valueOf(e.getMessage())
+                        : worker.name() + ": " + e;
+            }
+            return null;
+        }
+    }
+
     private void report(Findings findings) {
         if (findings.moved > 0) {
             log.info("The schedule of {} has changed; workers with a new deadline: {}", kind.name(), findings.moved);
+        }
+        if (findings.corrected > 0) {
+            log.info(
+                    "A clock or a time zone has changed; workers of {} with a corrected deadline: {}",
+                    kind.name(),
+                    findings.corrected);
         }
         if (findings.kept > 0) {
             log.info(

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn.recurring;
 
+import dev.dispatch.engine.settings.KindSettings;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.TurnObserver;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -15,14 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The enabled jobs of this instance. */
 public final class JobRegistry implements SmartInitializingSingleton {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    private final ConfigurableEnvironment environment;
     private final Map<String, JobWorker.Definition> jobs = new TreeMap<>();
 
     /**
@@ -30,7 +30,7 @@ public final class JobRegistry implements SmartInitializingSingleton {
      * {@link Workers}.
      */
     public JobRegistry(List<RecurringMethod> methods, BeanFactory beans) {
-        environment = beans.getBean(ConfigurableEnvironment.class);
+        Environment environment = beans.getBean(Environment.class);
         Map<String, RecurringMethod> byName = new HashMap<>();
         for (RecurringMethod method : methods) {
             String name = method.name(environment);
@@ -49,18 +49,18 @@ public final class JobRegistry implements SmartInitializingSingleton {
     }
 
     /** Returns the kind whose workers are the jobs. Refuses the start if a setting is invalid. */
-    public WorkerKind<Job> toKind(String kind, TurnObserver observer, InstantSource clock) {
-        JobSettings settings = new JobSettings(environment, kind);
+    public WorkerKind<Job> toKind(String kind, KindSettings settings, TurnObserver observer, InstantSource clock) {
         JobWorker worker = new JobWorker(jobs);
         JsonMapper json = JsonMapper.shared(); // the application's mapper must not shape this stored state
         return new WorkerKind<Job>(
                         kind,
                         () -> worker,
                         new StateCodec<>(json, json.constructType(Job.class)),
-                        settings.ofKind(),
+                        settings.ofJobs(kind),
                         observer)
                 .asRecurring(
-                        jobs.keySet().stream().collect(Collectors.toMap(name -> name, settings::ofJob)),
+                        jobs.keySet().stream()
+                                .collect(Collectors.toMap(name -> name, name -> settings.ofJob(kind, name))),
                         clock.millis());
     }
 

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn.recurring;
 
+import dev.dispatch.grid.settings.DurationUnits;
 import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.Schedule;
 import java.time.DateTimeException;
@@ -32,16 +33,15 @@ final class JobSchedule {
     }
 
     private static Schedule every(RecurringMethod job, String interval) {
-        String rule =
-                "every = \"%s\" must be at least 1ms and have a unit, such as 30s, 10m or PT1H30M".formatted(interval);
-        // A bare number means milliseconds to @Scheduled, but seconds in the settings of Dispatch
-        if (Character.isDigit(interval.charAt(interval.length() - 1))) {
-            throw job.refusal(rule);
+        String problem = DurationUnits.findProblem(interval);
+        if (problem != null) {
+            throw job.refusal("every = \"%s\" %s".formatted(interval, problem));
         }
         try {
             return Schedule.every(DurationStyle.detectAndParse(interval));
         } catch (IllegalArgumentException e) {
-            throw job.refusal(rule);
+            throw job.refusal("every = \"%s\" must be at least 1ms and have a unit, such as 30s, 10m or PT1H30M"
+                    .formatted(interval));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn.recurring;
 
+import dev.dispatch.engine.settings.KindSettings;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.worker.Recurring;
@@ -66,10 +67,15 @@ public record RecurringMethod(String bean, Class<?> type, Method method, Recurri
     public String name(Environment settings) {
         String given = resolve(settings, annotation.name());
         try {
-            return new WorkerName(given.isEmpty() ? defaultName() : given).value();
+            return WorkerName.requireNormal(given.isEmpty() ? defaultName() : given);
         } catch (IllegalArgumentException e) {
             throw refusal(e.getMessage() + "; set another name");
         }
+    }
+
+    /** This job as the target of settings. */
+    public KindSettings.Target target(Environment settings) {
+        return new KindSettings.Target(name(settings), true, List.of(defaultName(), method.getName()));
     }
 
     /**

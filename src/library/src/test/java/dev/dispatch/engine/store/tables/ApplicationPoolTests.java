@@ -31,6 +31,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -202,6 +203,7 @@ class ApplicationPoolTests {
                                         "dispatch.store.url=" + url,
                                         "dispatch.store.username=" + PostgresqlServer.USER,
                                         "dispatch.store.password=" + PostgresqlServer.PASSWORD),
+                        Set.of(),
                         isApplication ? new StaticListableBeanFactory(Map.of("pool", pool)) : null,
                         new TaskFailures(Meters.NONE))
                 .orElseThrow();

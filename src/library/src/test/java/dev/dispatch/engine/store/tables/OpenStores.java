@@ -10,6 +10,7 @@ import dev.dispatch.grid.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.TestSettings;
 import java.util.Map;
+import java.util.Set;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -43,7 +44,7 @@ public final class OpenStores extends DispatchExtension {
     }
 
     WorkerStore store(DispatchProperties settings, @Nullable ListableBeanFactory application) {
-        WorkerStore store = WorkerStore.open(settings, application, new TaskFailures(Meters.NONE))
+        WorkerStore store = WorkerStore.open(settings, Set.of(), application, new TaskFailures(Meters.NONE))
                 .orElseThrow();
         closeLater(store::close);
         return store;

@@ -7,6 +7,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -81,7 +82,7 @@ class ScheduleReviewTests {
 
     private ScheduleReview<?> newInstance() {
         ManualRoster<?> roster = (ManualRoster<?>) field(workers, "rosters");
-        return new ScheduleReview<>(roster.kind(), roster, workers::now);
+        return new ScheduleReview<>(roster.kind(), roster, new WallClock(workers::now));
     }
 
     private void enlistAda(Schedule first, Duration time) {
@@ -121,7 +122,8 @@ class ScheduleReviewTests {
         WorkerKind<?> jobs = roster.kind()
                 .asRecurring(
                         Map.of("Ada", roster.kind().settings()), workers.now().toEpochMilli());
-        new ScheduleReview<>(jobs, roster, workers::now).run(Set.of(0), THIS_INSTANCE, List.of(THIS_INSTANCE));
+        new ScheduleReview<>(jobs, roster, new WallClock(workers::now))
+                .run(Set.of(0), THIS_INSTANCE, List.of(THIS_INSTANCE));
     }
 
     private void pauseForAnHour() {

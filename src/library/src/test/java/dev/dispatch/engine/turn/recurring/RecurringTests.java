@@ -43,7 +43,6 @@ import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.mock.env.MockEnvironment;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
@@ -174,19 +173,6 @@ class RecurringTests {
                             .singleElement()
                             .matches(event -> event.failure().contains("is broken"));
                 });
-    }
-
-    @Test
-    void timeoutIsAnHourUnlessTheKindOrTheJobSetsIt() {
-        MockEnvironment environment = new MockEnvironment().withProperty("dispatch.recurring.long.timeout", "5h");
-        assertThat(new JobSettings(environment, "recurring").ofJob("other").timeout())
-                .hasHours(1);
-
-        environment.setProperty("dispatch.workers.recurring.timeout", "90");
-        assertThat(new JobSettings(environment, "recurring").ofJob("other").timeout())
-                .hasSeconds(90);
-        assertThat(new JobSettings(environment, "recurring").ofJob("long").timeout())
-                .hasHours(5);
     }
 
     @EnableTransactionManagement
@@ -334,7 +320,10 @@ class RecurringTests {
             cron=0 2 * * *              | must consist of 6 fields
             cron=${missing}             | Could not resolve placeholder 'missing'
             zone=Berlin                 | zone = "Berlin" must be a time zone
-            cron=;every=5000            | every = "5000" must be at least 1ms and have a unit
+            cron=;every=5000            | every = "5000" needs a unit, as in 5000ms
+            cron=;every=1M              | every = "1M" could mean minutes or months; write 1m
+            cron=0 */90 * * * *         | use every instead of cron
+            job=Nord  AG                | differs from its normal form 'Nord AG'
             cron=;every=0s              | every = "0s" must be
             cron=;every=often           | every = "often" must be
             dispatch.recurring-kind=a/b | dispatch.recurring-kind

@@ -108,22 +108,15 @@ public final class OutboxInserter {
         }
     }
 
-    /** Whether this thread, as a listener after a transaction, still holds the write lock of SQLite. */
-    boolean locksStore() {
+    /**
+     * Whether this thread, as a listener after a transaction, still holds the write lock of SQLite. The listener cannot
+     * give up that lock: the store would then write, and a listener that still reads a result could never write again.
+     */
+    private boolean locksStore() {
         // Beside a resource of another transaction manager, the connection may belong to an open outer transaction
         return boundConnection.isLeftFromCompletedTransaction()
                 && TransactionSynchronizationManager.getResourceMap().size() == 1
                 && jdbc.execute((Connection own) -> EmbeddedDatabaseCheck.keepsWriteLock(store.dialect(), own));
-    }
-
-    /** The id of the row that this thread has just written, while it {@link #locksStore}. */
-    long lastId() {
-        return Objects.requireNonNull(jdbc.queryForObject("SELECT last_insert_rowid()", Long.class));
-    }
-
-    boolean hasRow(long id) {
-        return store.query(own -> !own.queryForList("SELECT id FROM dispatch_outbox WHERE id = ?", id)
-                .isEmpty());
     }
 
     private boolean hasOthers(OutboxRow row) {

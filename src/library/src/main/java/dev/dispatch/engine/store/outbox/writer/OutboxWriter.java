@@ -12,16 +12,10 @@ public final class OutboxWriter {
 
     private final OutboxInserter outbox;
     private final WakeUpBatcher owners;
-    private final ListenerRows listenerRows;
 
     public OutboxWriter(OutboxInserter outbox, BatchingRosters rosters, LongSupplier nanoTime) {
         this.outbox = outbox;
         this.owners = new WakeUpBatcher(new RelayNotifier(rosters)::wake, rosters::lagNanos, nanoTime);
-        this.listenerRows = new ListenerRows(outbox);
-    }
-
-    public ListenerRows listenerRows() {
-        return listenerRows;
     }
 
     /** Writes a row in the present transaction; returns false if that is on another database. */
@@ -51,10 +45,7 @@ public final class OutboxWriter {
     public boolean addBehindOthers(OutboxRow row) {
         boolean isAdded = outbox.addBehindOthers(row);
         if (isAdded) {
-            if (outbox.locksStore()) {
-                listenerRows.add(row.name(), outbox.lastId());
-            }
-            owners.wake(Set.of(row.workerId()), false); // the next call may wait for this row
+            owners.wake(Set.of(row.workerId()), false);
         }
         return isAdded;
     }
