@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.web.client.HttpServerErrorException;
@@ -137,6 +140,55 @@ class BrokerRecipeIT {
         assertThat(application.output()).contains("violates check constraint \"outage\"");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "partition.assignment.strategy=org.apache.kafka.clients.consumer.RangeAssignor",
+                "partition.assignment.strategy=org.apache.kafka.clients.consumer.CooperativeStickyAssignor",
+                "group.protocol=consumer"
+            })
+    void failingBatchOutlastsARebalance(String protocol) throws IOException, InterruptedException {
+        // Published beforehand, so that the first batch has records of all partitions
+        Program producer = startApplication("--spring.kafka.listener.auto-startup=false");
+        List<String> customers =
+                IntStream.range(0, 44).mapToObj(number -> "Customer" + number).toList();
+        customers.forEach(customer -> publish(customer, List.of(1, 2)));
+        producer.stop();
+        jdbc.execute("ALTER TABLE dispatch_outbox ADD CONSTRAINT outage CHECK (false)");
+        String setting = "--spring.kafka.consumer.properties." + protocol;
+        Program first = startApplication(setting);
+        awaitTwoReports(first, "outage");
+
+        Program second = startApplicationAt(httpPort + 10, setting);
+        await().atMost(PATIENCE).until(() -> get("/partitions", Integer.class) == 4);
+        awaitTwoReports(second, "outage");
+        jdbc.execute("ALTER TABLE dispatch_outbox DROP CONSTRAINT outage");
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(customers)
+                        .allSatisfy(customer -> assertThat(depositsOf(customer)).containsExactly(1L, 2L)));
+    }
+
+    @Test
+    void otherListenersKeepTheirHandler() throws IOException {
+        Program application = startApplication("--mails=true");
+
+        post("/mails/malformed");
+        post("/mails/2");
+
+        application.awaitOutput("Mail number 2");
+    }
+
+    @Test
+    void keyThatIsNotNormalReachesItsAccount() throws IOException {
+        startApplication();
+
+        publish("Nord  AG", List.of(5));
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(depositsOf("Nord AG")).containsExactly(5L));
+    }
+
     @Test
     void recordsFromBeforeTheFirstStartArrive() throws IOException, InterruptedException {
         Program producer = startApplication("--spring.kafka.listener.auto-startup=false");
@@ -199,7 +251,7 @@ class BrokerRecipeIT {
     private static void awaitTwoReports(Program application, String cause) {
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(application.output())
-                        .containsSubsequence("Seek to current", cause, "Seek to current", cause));
+                        .containsSubsequence("Retrying the batch", cause, "Retrying the batch", cause));
     }
 
     private void publishAll() {
@@ -263,16 +315,18 @@ class BrokerRecipeIT {
     }
 
     private Program startApplication(String... more) throws IOException {
+        return startApplicationAt(httpPort, more);
+    }
+
+    private Program startApplicationAt(int port, String... more) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(
                 "com.example.payments.Payments",
                 "--server.address=127.0.0.1",
-                "--server.port=" + httpPort,
+                "--server.port=" + port,
                 "--spring.datasource.url=" + database,
                 "--spring.datasource.username=" + PostgresqlServer.USER,
                 "--spring.datasource.password=" + PostgresqlServer.PASSWORD,
                 "--spring.kafka.bootstrap-servers=127.0.0.1:" + brokerPort,
-                "--dispatch.store.type=application",
-                "--dispatch.cluster.discovery=database",
                 "--dispatch.bind-address=127.0.0.1",
                 "--dispatch.cluster.port=" + clusterPort));
         arguments.addAll(List.of(more));
