@@ -36,8 +36,8 @@ public interface OnCommit<S> {
     /**
      * Enlists a worker, unless the name is taken then.
      *
-     * <p>If all instances crash first, and the worker of that name was due, this change waits until that worker has
-     * repeated its turn. That turn may have finished the worker before the crash.
+     * <p>A crash of all instances can undo the {@link Turn#finish} that has freed the name. So after such a crash, this
+     * change waits until a worker of this name has taken the turn that was due.
      */
     void enlist(String name, S state);
 

@@ -18,7 +18,8 @@ import java.time.ZoneId;
  * first. If a shorter interval makes many workers overdue, Dispatch spreads their turns over that interval.
  *
  * <p>If a clock that was more than 10 s ahead is set back, the turns go on within seconds. A repeating schedule then
- * follows the corrected clock, so {@link Turn#dueAt} goes back too.
+ * follows the corrected clock, so {@link Turn#dueAt} goes back too. But a delay that is longer than the error of the
+ * clock stays late, and so does a time in the state.
  *
  * <p>Times are rounded up to a millisecond. A busy kind takes its turns in batches, which delays a turn by up to 125
  * ms, and by at most 1/16 of the shortest interval among the workers that have just run.
@@ -83,8 +84,9 @@ public final class Schedule {
      * has one turn, and a frequent schedule goes on through both hours. It is frequent with three or more times in that
      * hour and the two around it.
      *
-     * <p>A step starts again with its field. So {@code 0 0/45 * * * *} is due at minutes 0 and 45 of each hour; use
-     * {@link #every} for an interval. If both a day of the month and a day of the week are given, both must match.
+     * <p>A step restarts with each hour, day or month. So {@code 0 0/45 * * * *} is due at minutes 0 and 45 of each
+     * hour; use {@link #every} for an interval. If both a day of the month and a day of the week are given, both must
+     * match.
      *
      * @throws IllegalArgumentException if the expression is malformed, or if a step is longer than its field, such as
      *     90 minutes

@@ -43,6 +43,7 @@ public interface Workers<S> {
     static String normalize(String name) {
         return WorkerName.withSpaces(name);
     }
+
     /**
      * Enlists a worker, and returns false if the name is taken.
      *

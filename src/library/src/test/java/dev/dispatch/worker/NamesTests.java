@@ -27,12 +27,12 @@ class NamesTests {
 
     @ParameterizedTest
     @CsvSource({
-        "'Nord  AG', Nord AG, 6 (U+0020)",
-        "'Nord\u202FAG', Nord AG, 5 (U+202F)",
-        "'Nord\u3000AG', Nord AG, 5 (U+3000)",
-        "' Nord', Nord, 1 (U+0020)",
-        "'Nord\t', Nord, 5 (U+0009)",
-        "'Zoe\u0308', Zoë, 3 (U+0065)"
+        "'Nord  AG', Nord AG, U+0020 as character 6",
+        "'Nord\u202FAG', Nord AG, U+202F as character 5",
+        "'Nord\u3000AG', Nord AG, U+3000 as character 5",
+        "' Nord', Nord, U+0020 as character 1",
+        "'Nord\t', Nord, U+0009 as character 5",
+        "'Zoe\u0308', Zoë, U+0065 as character 3"
     })
     void eachOperationRefusesANameThatIsNotNormal(String name, String normal, String difference) {
         accounts.enlist(Workers.normalize(name), 0);
@@ -57,7 +57,7 @@ class NamesTests {
         for (ThrowingCallable operation : operations) {
             assertThatIllegalArgumentException()
                     .isThrownBy(operation)
-                    .withMessageContaining("normal form '" + normal + "' at character " + difference);
+                    .withMessageContaining(difference + ", so it differs from its normal form '" + normal + "'");
         }
         assertThat(accounts.stream())
                 .singleElement()

@@ -2,7 +2,7 @@ package dev.dispatch.center.settings;
 
 import dev.dispatch.grid.member.MemberConfigCustomizer;
 import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.DurationUnits;
+import dev.dispatch.grid.settings.UnitCheck;
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import dev.dispatch.grid.settings.ListenAddress;
 import dev.dispatch.grid.settings.SettingNames;
@@ -59,7 +59,7 @@ class SettingsConfiguration {
                     ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
                 boolean isOwn = name.toString().startsWith("dispatch.");
                 return isOwn
-                        ? new DurationUnits(handler).onStart(name, target, context)
+                        ? new UnitCheck(handler).onStart(name, target, context)
                         : handler.onStart(name, target, context);
             }
 
@@ -80,7 +80,7 @@ class SettingsConfiguration {
         for (Class<?> type : List.of(DispatchProperties.class, CenterProperties.class)) {
             try {
                 Binder.get(environment)
-                        .bindOrCreate("dispatch", Bindable.of(type), new DurationUnits(BindHandler.DEFAULT));
+                        .bindOrCreate("dispatch", Bindable.of(type), new UnitCheck(BindHandler.DEFAULT));
             } catch (BindException e) {
                 found.add(InvalidSettingsException.of(e));
             }

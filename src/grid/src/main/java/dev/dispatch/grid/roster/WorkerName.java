@@ -62,7 +62,7 @@ public record WorkerName(String value) {
         int[] given = name.codePoints().toArray();
         int place = Math.min(Arrays.mismatch(given, normal.codePoints().toArray()), given.length - 1);
         throw new IllegalArgumentException(
-                "This name differs from its normal form '%s' at character %d (U+%04X); Workers.normalize returns that form"
+                "This name has U+%3$04X as character %2$d, so it differs from its normal form '%1$s'; Workers.normalize returns that form"
                         .formatted(normal, place + 1, given[place]));
     }
 

@@ -383,12 +383,12 @@ final class WorkerLifecycle {
 
     /**
      * Forgets an attempt that its instance could not run, for example because it lacks the job during a deploy. The
-     * turn is held for a while, and keeps its deadline and its id. If a schedule has planned {@code next}, it replaces
-     * the deadline instead.
+     * turn is held for a while, and keeps its deadline and its id. If {@code next} has another schedule or another
+     * planned time, it replaces the deadline instead.
      */
     private void postpone(int slot, WorkerEntry entry, Deadline next) {
         abandon(slot, entry);
-        if (next.schedule() == entry.schedule() && !next.isPlanned()) {
+        if (next.schedule() == entry.schedule() && next.plannedAt() == entry.plannedAt()) {
             hold(slot, workers.entry(slot), entry.holds().forTurn(next.at()));
         } else if (!entry.runs().addsTurn()) { // a call of run keeps the turn due
             reschedule(slot, workers.entry(slot), next);

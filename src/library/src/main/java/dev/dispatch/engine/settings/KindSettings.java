@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiPredicate;
@@ -22,6 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -58,6 +58,20 @@ public final class KindSettings {
 
         private List<String> settings() {
             return isJob ? OF_A_JOB : OF_A_KIND;
+        }
+
+        private String describeSettings() {
+            return "a %s has %s".formatted(isJob ? "job" : "kind", String.join(", ", settings()));
+        }
+
+        /** Allows one mistake: in the name, or in the section. */
+        private boolean mayBeMeantBy(SettingKey key, String typed) {
+            if (!key.section().equals(section())) {
+                return typed.equals(relaxed(name));
+            }
+            return typed.isEmpty()
+                    || mistakenNames.stream().anyMatch(other -> typed.equals(relaxed(other)))
+                    || spellings().anyMatch(own -> isNear(typed, relaxed(own)));
         }
 
         /** Spring Boot reads a properties file as ISO 8859-1, although most editors save it as UTF-8. */
@@ -98,7 +112,8 @@ public final class KindSettings {
         }
         return targets.stream()
                 .flatMap(target -> target.settings().stream().map(name -> new Setting(target, name).key()))
-                .flatMap(key -> Stream.of(key, key.toLowerCase(Locale.ROOT)))
+                .flatMap(key ->
+                        Stream.of(key, ConfigurationPropertyName.adapt(key, '.').toString()))
                 .filter(source::containsProperty);
     }
 
@@ -189,20 +204,50 @@ public final class KindSettings {
      */
     public void checkKeys() {
         for (SettingKey key : unused) {
-            if (!valueOf(key).toString().isEmpty()) { // an empty group of a YAML file has an empty value
+            // An empty group of a YAML file has an empty value
+            if (!valueOf(key).toString().isEmpty() && !isInPlaceholder(key)) {
                 refuseIfMistyped(key);
-                boolean isJob = key.section().equals(JOBS);
-                log.warn(
-                        "{} has no effect; the {} of this application are: {}",
-                        key.text(),
-                        isJob ? "jobs" : "kinds",
-                        targets.stream()
-                                .filter(target -> target.isJob() == isJob)
-                                .map(Target::name)
-                                .sorted()
-                                .collect(joining(", ")));
+                warn(key);
             }
         }
+    }
+
+    private boolean isInPlaceholder(SettingKey key) {
+        return settings.keySet().stream()
+                .map(other -> String.valueOf(other.source().getProperty(other.text())))
+                .anyMatch(value -> relaxed(value).contains(relaxed(key.text())));
+    }
+
+    private void warn(SettingKey key) {
+        List<Target> owners = ownersOf(key);
+        if (!owners.isEmpty()) {
+            log.warn(
+                    "{} has no effect in Dispatch; {}",
+                    key.text(),
+                    owners.get(0).describeSettings());
+        } else if (key.section().equals(JOBS) || key.section().equals(KINDS)) {
+            boolean isJob = key.section().equals(JOBS);
+            log.warn(
+                    "{} has no effect; the {} of this application are: {}",
+                    key.text(),
+                    isJob ? "jobs" : "kinds",
+                    targets.stream()
+                            .filter(target -> target.isJob() == isJob)
+                            .map(Target::name)
+                            .sorted()
+                            .collect(joining(", ")));
+        }
+    }
+
+    /**
+     * The kinds or jobs with which a property begins. None for a variable, whose name may go on after an underscore.
+     */
+    private List<Target> ownersOf(SettingKey key) {
+        return key.parts().stream()
+                .filter(parts -> !key.isVariable())
+                .flatMap(parts ->
+                        named(key, parts, (typed, name) -> relaxed(typed).equals(relaxed(name))))
+                .toList();
     }
 
     private void refuseIfMistyped(SettingKey key) {
@@ -210,26 +255,22 @@ public final class KindSettings {
             throw new InvalidSettingsException(
                     key.text(), null, "has characters that cannot be read in this locale; set LC_ALL=C.UTF-8");
         }
-        // Not for a variable, because its name may go on after any underscore
-        if (!key.isVariable()) {
-            named(key, key.parts().get(0), (typed, name) -> relaxed(typed).equals(relaxed(name)))
-                    .findAny()
-                    .ifPresent(target -> {
-                        throw new InvalidSettingsException(
-                                key.text(),
-                                null,
-                                "is unknown; a %s has %s"
-                                        .formatted(
-                                                target.isJob() ? "job" : "kind", String.join(", ", target.settings())));
-                    });
-        }
+        // An application may keep its own values below a job, such as the cron for a placeholder
+        boolean isOnlyForKinds = OF_A_KIND.stream()
+                .filter(name -> !OF_A_JOB.contains(name))
+                .anyMatch(name -> relaxed(key.rest()).endsWith(relaxed(name)));
         List<Setting> meant =
                 key.parts().stream().flatMap(parts -> nearMisses(key, parts)).toList();
+        for (Target owner : ownersOf(key)) {
+            if (!owner.isJob() || isOnlyForKinds) {
+                throw new InvalidSettingsException(key.text(), null, "is unknown; " + owner.describeSettings());
+            }
+        }
         if (!meant.isEmpty()) {
             throw new InvalidSettingsException(
                     key.text(),
                     null,
-                    "would have no effect; rename it to %s, or remove it"
+                    "names no kind or job here; rename it to %s, or move it to the profile that has its kind or job"
                             .formatted(either(meant.stream().map(setting -> key.spell(setting.key())))));
         }
     }
@@ -239,12 +280,8 @@ public final class KindSettings {
      * belongs to a kind with a similar name.
      */
     private Stream<Setting> nearMisses(SettingKey key, SettingKey.Parts parts) {
-        String typed = relaxed(parts.name());
         return targets.stream()
-                .filter(target -> parts.name().isEmpty()
-                        ? target.section().equals(key.section())
-                        : Stream.concat(target.spellings(), target.mistakenNames().stream())
-                                .anyMatch(name -> isNear(typed, relaxed(name))))
+                .filter(target -> target.mayBeMeantBy(key, relaxed(parts.name())))
                 .flatMap(target -> target.settings().stream()
                         .filter(name -> isNear(relaxed(parts.setting()), relaxed(name)))
                         .map(name -> new Setting(target, name)))

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.settings;
 
-import dev.dispatch.grid.settings.DurationUnits;
 import dev.dispatch.grid.settings.InvalidSettingsException;
+import dev.dispatch.grid.settings.UnitCheck;
 import java.util.List;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -54,7 +54,7 @@ public record LibrarySetting<T>(String name, Class<T> type, T byDefault) {
     public static <V> BindResult<V> bind(Environment settings, String name, Class<V> type) {
         try {
             // Other durations than those of Dispatch follow the rules of Spring Boot
-            BindHandler handler = name.startsWith("dispatch") ? new DurationUnits(BindHandler.DEFAULT) : null;
+            BindHandler handler = name.startsWith("dispatch") ? new UnitCheck(BindHandler.DEFAULT) : null;
             return Binder.get(settings).bind(name, Bindable.of(type), handler);
         } catch (BindException e) {
             throw InvalidSettingsException.of(e);

@@ -48,12 +48,11 @@ record SettingKey(PropertySource<?> source, String text, boolean isVariable, Str
                 : Optional.empty();
     }
 
-    /** A property ends with its setting after the last dot. In a variable, the setting can begin at any underscore. */
+    /** The setting can begin after any separator, because both a name and a setting can contain some. */
     List<Parts> parts() {
-        IntStream separators = isVariable
-                ? IntStream.range(-1, rest.length()).filter(index -> index < 0 || rest.charAt(index) == '_')
-                : IntStream.of(Math.max(rest.lastIndexOf('.'), rest.lastIndexOf('[')));
-        return separators
+        String separators = isVariable ? "_" : ".[";
+        return IntStream.range(-1, rest.length())
+                .filter(index -> index < 0 || separators.indexOf(rest.charAt(index)) >= 0)
                 .mapToObj(index -> new Parts(
                         rest.substring(0, Math.max(0, index)).replaceFirst("^\\[?(.*)]$", "$1"),
                         rest.substring(index + 1)))
@@ -85,8 +84,9 @@ record SettingKey(PropertySource<?> source, String text, boolean isVariable, Str
         }
         String wrong = typed.substring(start, typed.length() - end);
         String right = name.substring(start, name.length() - end);
-        // Short names and numbered names often differ like this on purpose
-        if (name.length() < 4 || (wrong + right).chars().anyMatch(Character::isDigit)) {
+        // Short names, numbered names, and names with a code such as "de" at their end differ like this on purpose
+        boolean isOtherCode = end < 2 && wrong.length() == 1 && right.length() == 1;
+        if (name.length() < 4 || isOtherCode || (wrong + right).chars().anyMatch(Character::isDigit)) {
             return typed.equals(name);
         }
         return (wrong.length() <= 1 && right.length() <= 1)

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.settings;
 
-import dev.dispatch.grid.settings.DurationUnits;
 import dev.dispatch.grid.settings.InvalidSettingsException;
+import dev.dispatch.grid.settings.UnitCheck;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -137,7 +137,7 @@ public record WorkerSettings(
     private static WorkerSettings bind(Map<String, ?> values) {
         try {
             return new Binder(new MapConfigurationPropertySource(values))
-                    .bindOrCreate("", Bindable.of(WorkerSettings.class), new DurationUnits(BindHandler.DEFAULT));
+                    .bindOrCreate("", Bindable.of(WorkerSettings.class), new UnitCheck(BindHandler.DEFAULT));
         } catch (BindException e) {
             throw InvalidSettingsException.of(e);
         }

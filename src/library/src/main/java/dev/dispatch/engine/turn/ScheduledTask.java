@@ -4,7 +4,6 @@ import dev.dispatch.engine.model.schedule.At;
 import dev.dispatch.engine.model.schedule.CronStepException;
 import dev.dispatch.engine.model.schedule.DeadlineCheck;
 import dev.dispatch.engine.model.schedule.Timing;
-import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -88,21 +87,19 @@ final class ScheduledTask<S> implements TurnTask<S> {
             }
         }
         Deadline corrected = corrected(now);
-        if (corrected.at() > Math.max(now, deadline.at())) {
-            return new Ending(Outcome.POSTPONED, corrected, "A clock or a time zone has changed");
-        }
-        deadline = corrected;
-        return null;
+        return corrected == null
+                ? null
+                : new Ending(Outcome.POSTPONED, corrected, "A clock or a time zone has changed");
     }
 
-    /** The deadline after a {@link DeadlineCheck}. A retry, and a turn that a caller has asked for, stay due. */
-    private Deadline corrected(long now) {
+    /** Null unless the {@link DeadlineCheck} finds another deadline. A turn that a caller has asked for stays due. */
+    private @Nullable Deadline corrected(long now) {
         Timing cron = cronBeforeTurn();
-        if (entry.isFailing() || !entry.runs().equals(ManualRuns.NONE)) {
-            return deadline;
+        if (entry.runs().isDue() || entry.runs().addsTurn()) {
+            return null;
         }
-        Deadline restored = DeadlineCheck.restored(worker, deadline, now);
-        return cron == null ? restored : DeadlineCheck.aligned(worker, restored, cron);
+        Deadline restored = DeadlineCheck.restored(worker, attemptDueAt, now);
+        return restored != null || cron == null ? restored : DeadlineCheck.aligned(worker, deadline, cron);
     }
 
     /**

@@ -95,6 +95,8 @@ class KindSettingsTests {
     @CsvSource(delimiter = '|', textBlock = """
             dispatch.recurring.опрс.timeout | rename it to dispatch.recurring.опрос.timeout,
             dispatch.workers.архив.timeout  | rename it to dispatch.recurring.архив.timeout,
+            dispatch.recurring.sync.timout  | rename it to dispatch.recurring.sync.timeout,
+            dispatch.workers.recurring.timeout.seconds | is unknown; a kind has limit
             dispatch.recurring.sync.limit   | is unknown; a job has timeout, max-attempts
             DISPATCH_RECURRING_\uFFFD_TIMEOUT | set LC_ALL=C.UTF-8
             """)
@@ -102,6 +104,28 @@ class KindSettingsTests {
         set(key, "7s");
 
         assertThatThrownBy(this::checkedSettings).hasMessageContaining(advice);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "dispatch.recurring.sync.cron",
+                "dispatch.recurring.sync.none.timeout",
+                "dispatch.recurring.synd.timeout",
+                "dispatch.workers.syncs.timeout"
+            })
+    void keyThatMayBeMeantForSomethingElseStopsNoStart(String key) {
+        set(key, "7s");
+
+        assertThat(jobsWithShortTimeout()).isEmpty();
+    }
+
+    @Test
+    void keyThatAPlaceholderUsesIsNoTypo() {
+        set("DISPATCH_RECURRING_TIMEOUT", "7s");
+        set("dispatch.recurring.sync.timeout", "${DISPATCH_RECURRING_TIMEOUT}");
+
+        assertThat(jobsWithShortTimeout()).containsExactly("sync");
     }
 
     @Test

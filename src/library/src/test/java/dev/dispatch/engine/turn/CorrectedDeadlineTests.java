@@ -35,6 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.util.Assert;
 
 /** Deadlines that a wrong clock, or the former rules of a time zone, have set. */
 class CorrectedDeadlineTests {
@@ -194,16 +195,58 @@ class CorrectedDeadlineTests {
         assertThat(nextTurn()).isEqualTo(planned);
     }
 
-    @Test
-    void clockThatIsBehindForAWhileShortensNoDelay() {
-        loop.onTurn = turn -> turn.next(ofDays(30));
-        start("once");
+    @ParameterizedTest
+    @CsvSource({
+        "once, PT6H, false",
+        "once, P30D, false",
+        "0 0 3 * * *, PT25S, false",
+        "PT1M, PT6H, false",
+        "once, PT1H, true"
+    })
+    void clockThatIsBehindForAWhileChangesNoDelay(String schedule, Duration delay, boolean fails) {
+        loop.onTurn = turn -> {
+            turns.add(turn.dueAt());
+            turn.next(delay);
+            turn.retryAfter(delay);
+            Assert.state(!fails, "Not yet");
+        };
+        start(schedule);
+        loop.pass(loop.ada().nextTurnAt() - loop.now);
+        Instant chosen = nextTurn();
+        turns.clear();
 
         haveWrongClock(ofDays(-365));
         run(ofSeconds(6));
+        reviewAsAfterARestart();
 
-        assertThat(nextTurn()).isEqualTo(START.plus(ofDays(30)));
-        assertThat(loop.state()).isEqualTo("T");
+        assertThat(nextTurn()).isEqualTo(chosen);
+        assertThat(turns).isEmpty();
+    }
+
+    @Test
+    void timeThatIsComputedFromTheClockGoesOn() {
+        loop.schedule = state -> Schedule.at(Instant.ofEpochMilli(loop.now + 2_000));
+        loop.enlist("Ada");
+        loop.start();
+
+        haveWrongClock(ofDays(1));
+
+        assertTurnsGoOn();
+    }
+
+    @Test
+    void missedRunKeepsItsAlignedTimeInARetry() {
+        storeDeadline("0 1 6 * * *", Instant.parse("2027-03-01T05:01:00Z"));
+        loop.now += ofHours(2).toMillis();
+        loop.onTurn = turn -> {
+            turns.add(turn.dueAt());
+            Assert.state(turn.attempt() > 1, "Not yet");
+        };
+
+        loop.start();
+        loop.pass(5_000);
+
+        assertThat(turns).hasSize(2).containsOnly(Instant.parse("2027-03-01T06:01:00Z"));
     }
 
     @ParameterizedTest

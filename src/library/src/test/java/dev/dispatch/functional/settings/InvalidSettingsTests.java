@@ -43,6 +43,7 @@ class InvalidSettingsTests {
             dispatch.workers.devices.keep-keys=14           | needs a unit, as in 14ms, 14s, 14m, 14h or 14d
             dispatch.workers.devices.keep-keys=1M           | could mean minutes or months; write 1m for minutes, or days such as 30d
             dispatch.cluster.failure-detection=5000         | needs a unit, as in 5000ms, 5000s, 5000m, 5000h or 5000d
+            dispatch.workers.devices.max-state=64           | needs a unit, as in 64B, 64KB or 64MB
             dispatch.workers.devices.max-state=0KB          | must be positive
             dispatch.workers.devices.max-state=9999999999TB | must be a size such as 64KB
             dispatch.workers.devices.await-store=perhaps    | must be true or false

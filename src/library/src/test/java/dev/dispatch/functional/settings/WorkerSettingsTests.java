@@ -80,8 +80,8 @@ class WorkerSettingsTests {
             """)
     void nearMissIsRefusedWithTheRightName(String name, String right) {
         assertThatThrownBy(() -> start(name, "7"))
-                .hasMessageStartingWith(name + ": would have no effect; rename it to ")
-                .hasMessageEndingWith(right + ", or remove it");
+                .hasMessageStartingWith(name + ": names no kind or job here; rename it to ")
+                .hasMessageContaining(right + ", or move it to the profile");
     }
 
     @ParameterizedTest
@@ -123,6 +123,7 @@ class WorkerSettingsTests {
         "dispatch.web.enabled, false",
         "dispatch.workers, ''",
         "DISPATCH_RECURRING_KIND, jobs",
+        "DISPATCH_WORKER_PORT, 80",
         "DISPATCH_JAVA_OPTS, -Xmx1g"
     })
     void otherSettingsGetNoWarning(String name, String value, CapturedOutput output) {

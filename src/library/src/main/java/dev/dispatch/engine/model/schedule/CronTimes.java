@@ -7,18 +7,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.StringUtils;
 
 /**
- * The local times of a cron expression. Spring finds them, except for days such as {@code 28W}, for which it skips some
- * months. Immutable.
+ * The local times of a cron expression. Spring finds them, except for days such as {@code 28W} and {@code L-28}. For
+ * those, it skips some months, or returns a time of the past. Immutable.
  */
 final class CronTimes {
 
     /** How many values each field has, from the seconds to the days of the week. */
     private static final int[] FIELD_SIZES = {60, 60, 24, 31, 12, 7};
+
+    private static final List<String> FIELD_UNITS =
+            List.of("seconds", "minutes", "hours", "days", "months", "days of the week");
 
     private static final int DAY_OF_MONTH = 3;
 
@@ -26,6 +30,8 @@ final class CronTimes {
     private static final int CYCLE_YEARS = 40;
 
     private static final Pattern NEAREST_WEEKDAY = Pattern.compile("\\d+W");
+
+    private static final Pattern BEFORE_LAST_DAY = Pattern.compile("L-\\d+");
 
     private final CronExpression times;
 
@@ -40,7 +46,9 @@ final class CronTimes {
         if (!isMacro) {
             requireShortSteps(expression, fields);
         }
-        if (isMacro || !NEAREST_WEEKDAY.matcher(fields[DAY_OF_MONTH]).find()) {
+        if (isMacro
+                || Stream.of(NEAREST_WEEKDAY, BEFORE_LAST_DAY)
+                        .noneMatch(day -> day.matcher(fields[DAY_OF_MONTH]).find())) {
             times = whole;
         } else {
             for (String day : StringUtils.commaDelimitedListToStringArray(fields[DAY_OF_MONTH])) {
@@ -57,7 +65,7 @@ final class CronTimes {
                 int slash = item.indexOf('/');
                 int step = slash < 0 ? 1 : Integer.parseInt(item.substring(slash + 1));
                 if (step > FIELD_SIZES[field]) {
-                    throw new CronStepException(expression, step, FIELD_SIZES[field]);
+                    throw new CronStepException(expression, step, FIELD_UNITS.get(field), FIELD_SIZES[field]);
                 }
             }
         }
@@ -67,6 +75,10 @@ final class CronTimes {
         if (NEAREST_WEEKDAY.matcher(day).matches()) {
             int number = Integer.parseInt(day.replace("W", ""));
             return date -> number <= date.lengthOfMonth() && date.equals(nearestWeekday(date.withDayOfMonth(number)));
+        }
+        if (BEFORE_LAST_DAY.matcher(day).matches()) {
+            int offset = Integer.parseInt(day.replace("L", ""));
+            return date -> date.getDayOfMonth() == date.lengthOfMonth() + offset;
         }
         CronExpression midnights = CronExpression.parse("0 0 0 " + day + " * *");
         return date ->

@@ -8,13 +8,14 @@ import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Corrects a stored deadline that was set by a clock that was ahead, or by former rules of a time zone.
  *
- * <p>A clock that has gone back may be right again, or wrong only now. So a deadline that is pulled in becomes an extra
- * turn, and keeps its former time as {@link Deadline#plannedAt}. If the clock then jumps forward again, the worker gets
- * that time back, and a nightly job does not run twice.
+ * <p>A clock that has gone back may be right again, or wrong only now. So each correction for a clock can be undone:
+ * the deadline is <em>pulled in</em>, and keeps its former time as {@link Deadline#plannedAt}. If the clock then jumps
+ * forward again, the worker gets that time back, and a nightly job does not run twice.
  */
 public final class DeadlineCheck {
 
@@ -23,48 +24,75 @@ public final class DeadlineCheck {
     /** Corrects the deadline of a worker that waits for its next turn. */
     public static Deadline ofWaiting(WorkerSnapshot worker, Deadline deadline, Timing timing, long now) {
         WorkerEntry entry = WorkerEntry.of(worker);
-        if (deadline.at() == Roster.NEVER || !timing.isScheduleOf(deadline)) {
+        if (deadline.at() == Roster.NEVER) {
             return deadline;
         }
-        if (deadline.isPlanned()) {
+        if (deadline.isPlanned() && timing.isScheduleOf(deadline)) {
             long planned = timing.nearest(deadline.at(), entry.lastDueAt());
             return new Deadline(timing.pulledIn(planned, entry.lastDueAt(), now), deadline.schedule(), planned);
         }
         History last = entry.history();
-        long at = last == null ? deadline.at() : afterDelay(deadline.at(), last.at() + last.tookMillis(), now);
-        return at == deadline.at() ? deadline : new Deadline(at, deadline.schedule(), deadline.at());
+        long setAt = last == null ? worker.enlistedAt() : last.at() + last.tookMillis();
+        long delay = deadline.at() - setAt;
+        if (deadline.isPlanned()) {
+            // Schedule.at gives another time now, so the application may compute that time from the clock
+            boolean isEarlier =
+                    timing instanceof At && timing.hasTypeOf(deadline) && timing.first(now, 0) < deadline.at();
+            delay = isEarlier ? timing.first(now, 0) - now : -1;
+        }
+        return mustRestart(delay, setAt, now)
+                ? new Deadline(now + delay, deadline.schedule(), deadline.at())
+                : deadline;
     }
 
-    /** Corrects the time at which a failing worker is retried. */
-    public static long ofRetry(WorkerSnapshot failing, long now) {
-        long failedAt =
-                Objects.requireNonNull(WorkerEntry.of(failing).failure()).at();
-        return afterDelay(failing.nextTurnAt(), failedAt, now);
+    /** Corrects the time at which a failing worker is retried. Returns null if that time stays. */
+    public static @Nullable Deadline ofRetry(WorkerSnapshot failing, long now) {
+        WorkerEntry entry = WorkerEntry.of(failing);
+        long failedAt = Objects.requireNonNull(entry.failure()).at();
+        long delay = failing.nextTurnAt() - failedAt;
+        return mustRestart(delay, failedAt, now)
+                ? new Deadline(now + delay, entry.schedule(), failing.nextTurnAt())
+                : null;
     }
 
     /**
-     * Starts a delay again if its start is still to come. A delay that is longer than the error of the clock stays,
-     * because nothing could undo its correction.
+     * Whether a delay was set so far in the future that, counted from now, it ends before it was set. Only then can
+     * {@link #restored} recognize the correction later. So a longer delay stays, and is late by the error of the clock.
      */
-    private static long afterDelay(long end, long start, long now) {
-        long delay = end - start;
-        return delay >= 0 && delay < start - now - TOLERANCE_MILLIS ? now + delay : end;
+    private static boolean mustRestart(long delay, long setAt, long now) {
+        return delay >= 0 && delay < setAt - now - TOLERANCE_MILLIS;
     }
 
-    /** Undoes the correction of a due deadline if the clock has caught up with the worker's last turn again. */
-    public static Deadline restored(WorkerSnapshot worker, Deadline due, long now) {
-        long lastDueAt = WorkerEntry.of(worker).lastDueAt();
-        long reached = lastDueAt == WorkerEntry.NO_TURN ? worker.enlistedAt() : lastDueAt;
-        boolean isPulledIn = due.at() < due.plannedAt() && due.plannedAt() != Roster.NEVER;
-        return isPulledIn && due.at() < reached - TOLERANCE_MILLIS && reached <= now
-                ? Deadline.planned(due.plannedAt(), due.schedule())
-                : due;
+    /**
+     * Undoes the correction of a due attempt if the clock has caught up with the worker's last attempt again. Returns
+     * null if there is nothing to undo.
+     */
+    public static @Nullable Deadline restored(WorkerSnapshot worker, long dueAt, long now) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry.Failure failure = entry.isFailing() ? entry.failure() : null;
+        long lastTurnAt = entry.lastDueAt() == WorkerEntry.NO_TURN ? worker.enlistedAt() : entry.lastDueAt();
+        long reached = failure == null ? lastTurnAt : failure.at();
+        long former = entry.plannedAt();
+        boolean isPulledIn = dueAt < reached - TOLERANCE_MILLIS
+                && reached <= former
+                && former != Roster.NEVER
+                && !entry.hasUsedUpAttempts(); // a GiveUpHandler keeps the deadline of the last attempt
+        if (!isPulledIn || now < reached) {
+            return null;
+        }
+        // A turn may have chosen the former time, so no schedule may replace it
+        return failure == null
+                ? Deadline.chosen(former, entry.schedule())
+                : new Deadline(former, entry.schedule(), failure.dueAt());
     }
 
-    /** Moves a due deadline to the time of its schedule for which it stands. */
-    public static Deadline aligned(WorkerSnapshot worker, Deadline due, Timing timing) {
-        return due.isPlanned() && timing.isScheduleOf(due)
-                ? timing.planned(timing.nearest(due.at(), WorkerEntry.of(worker).lastDueAt()))
-                : due;
+    /** Moves a due deadline to the time of its schedule for which it stands. Returns null if it is such a time. */
+    public static @Nullable Deadline aligned(WorkerSnapshot worker, Deadline due, Timing timing) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        if (entry.isFailing() || !due.isPlanned() || !timing.isScheduleOf(due)) {
+            return null;
+        }
+        long nearest = timing.nearest(due.at(), entry.lastDueAt());
+        return nearest == due.at() ? null : timing.planned(nearest);
     }
 }

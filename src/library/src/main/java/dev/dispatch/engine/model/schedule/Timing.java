@@ -61,14 +61,16 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
      */
     abstract long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread);
 
-    /** The time that should come next by the present clock, if {@code time} is planned. */
+    /**
+     * The next time of a repeating schedule by the present clock, at most {@code time}. Other schedules keep that time.
+     */
     long soonest(long time, long lastDueAt, long now) {
         return time;
     }
 
     /**
-     * For a repeating schedule: {@code first}, or the time after it if the last turn has taken its place. That turn may
-     * have been somewhat earlier, because the offset of a zone can change.
+     * Returns the first time of a repeating schedule, or the second one if the last turn already stands for the first.
+     * That turn may have been somewhat early, because the offset of a zone can change.
      */
     final long firstNotTaken(long first, long planned, long lastDueAt) {
         if (first >= planned) {

@@ -40,8 +40,8 @@ public final class FormerFileCheck {
                 .toList();
         if (!former.isEmpty()) {
             throw new StartRefusedException(
-                    ("%s does not exist, but %s has workers of this application, whose name may have changed."
-                                    + " Set dispatch.store.file to that file to keep them, or to %1$s to start without them")
+                    ("%s does not exist, but %s has workers of this application. Its name may have changed."
+                                    + " To keep the workers, set dispatch.store.file=%2$s. To start without them, set dispatch.store.file=%1$s")
                             .formatted(file, String.join(" or ", former)));
         }
     }

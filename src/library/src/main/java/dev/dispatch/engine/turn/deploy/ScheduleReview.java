@@ -130,12 +130,9 @@ public final class ScheduleReview<S> {
         WorkerEntry entry = WorkerEntry.of(worker);
         int count = entry.isReceiving() ? 0 : 1; // a busy receiver counts when it is at rest
         if (entry.isFailing()) {
-            long retryAt = DeadlineCheck.ofRetry(worker, now);
-            if (retryAt == worker.nextTurnAt()) {
-                return null;
-            }
-            findings.corrected += count;
-            return new Deadline(retryAt, entry.schedule(), entry.plannedAt());
+            Deadline retry = DeadlineCheck.ofRetry(worker, now);
+            findings.corrected += retry == null ? 0 : count;
+            return retry;
         }
         boolean isMissed = appliesDeploy && entry.attempt() == null && kind.isMissedRun(entry, worker.nextTurnAt());
         if ((!isMissed && WorkerKind.isTurnPending(entry, worker.nextTurnAt(), now))

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn.recurring;
 
-import dev.dispatch.grid.settings.DurationUnits;
+import dev.dispatch.grid.settings.UnitCheck;
 import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.Schedule;
 import java.time.DateTimeException;
@@ -33,7 +33,7 @@ final class JobSchedule {
     }
 
     private static Schedule every(RecurringMethod job, String interval) {
-        String problem = DurationUnits.findProblem(interval);
+        String problem = UnitCheck.findProblem(interval);
         if (problem != null) {
             throw job.refusal("every = \"%s\" %s".formatted(interval, problem));
         }

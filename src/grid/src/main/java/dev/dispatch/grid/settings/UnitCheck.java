@@ -9,17 +9,18 @@ import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.util.unit.DataSize;
 
 /**
- * Refuses a duration whose unit Spring Boot would guess. It reads {@code 1M} as a minute, and a plain number as
- * milliseconds, although people may mean a month or days.
+ * Refuses a duration or a size whose unit Spring Boot would guess. It reads {@code 1M} as a minute, and a plain number
+ * as milliseconds or bytes, although people may mean something larger.
  */
-public final class DurationUnits extends AbstractBindHandler {
+public final class UnitCheck extends AbstractBindHandler {
 
     private static final Pattern WITHOUT_UNIT = Pattern.compile("[+-]?0*[1-9]\\d*");
     private static final Pattern WITH_CAPITAL_M = Pattern.compile("([+-]?\\d+)M");
 
-    public DurationUnits(BindHandler parent) {
+    public UnitCheck(BindHandler parent) {
         super(parent);
     }
 
@@ -34,12 +35,19 @@ public final class DurationUnits extends AbstractBindHandler {
                 : null;
     }
 
+    private static @Nullable String findProblemOfSize(String size) {
+        return WITHOUT_UNIT.matcher(size).matches()
+                ? "needs a unit, as in %1$sB, %1$sKB or %1$sMB".formatted(size)
+                : null;
+    }
+
     @Override
     public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
-        if (target.getType().toClass() == Duration.class) {
+        Class<?> type = target.getType().toClass();
+        if (type == Duration.class || type == DataSize.class) {
             String text =
                     context.getBinder().bind(name, Bindable.of(String.class)).orElse("");
-            String problem = findProblem(text.strip());
+            String problem = type == Duration.class ? findProblem(text.strip()) : findProblemOfSize(text.strip());
             if (problem != null) {
                 throw new InvalidSettingsException(name.toString(), text, problem);
             }
