@@ -7,8 +7,8 @@ import dev.dispatch.grid.registry.PageRequest;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.registry.WorkerPager;
 import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerQuery;
-import dev.dispatch.grid.roster.WorkerQuery.Filter;
+import dev.dispatch.grid.roster.WorkerSearch;
+import dev.dispatch.grid.roster.WorkerSearch.Filter;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
@@ -122,7 +122,7 @@ public final class MeasureSearch {
                 .filter(thread -> thread.getThreadName().contains("partition-operation"))
                 .mapToLong(ThreadInfo::getThreadId)
                 .toArray();
-        WorkerQuery query = new WorkerQuery("", WorkerOrder.NAME, false, null, filter);
+        WorkerSearch query = new WorkerSearch("", WorkerOrder.NAME, false, null, filter);
         LongSummaryStatistics nanos = new LongSummaryStatistics();
         lateness.reset();
         for (int key : kind.rosters().keys()) {

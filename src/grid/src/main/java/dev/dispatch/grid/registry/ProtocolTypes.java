@@ -9,7 +9,7 @@ import dev.dispatch.grid.roster.RosterSnapshot;
 import dev.dispatch.grid.roster.Tombstone;
 import dev.dispatch.grid.roster.WorkerLookupResult;
 import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class ProtocolTypes {
                 recordType("dispatch.selection-count", WorkerSelection.Count.class),
                 recordType("dispatch.find-worker", RosterQuery.FindWorker.class),
                 recordType("dispatch.worker-lookup", WorkerLookupResult.class),
-                recordType("dispatch.worker-query", WorkerQuery.class),
+                recordType("dispatch.worker-query", WorkerSearch.class),
                 recordType("dispatch.select-workers", RosterQuery.SelectWorkers.class),
                 recordType("dispatch.sample-workers", RosterQuery.SampleWorkers.class),
                 recordType("dispatch.roster-slice", Roster.Slice.class),

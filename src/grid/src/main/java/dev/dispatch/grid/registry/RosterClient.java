@@ -3,7 +3,7 @@ package dev.dispatch.grid.registry;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerLookupResult;
 import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.InsufficientMemoryException;
@@ -101,7 +101,7 @@ public interface RosterClient {
         if (search != null && !StandardCharsets.US_ASCII.newEncoder().canEncode(search)) {
             WorkerSelection none = new WorkerSelection(List.of(), null, selection.enlistedUntil(), selection.filter());
             parts.replaceAll((key, part) -> none); // such a roster may have executed the command before
-            WorkerQuery query = new WorkerQuery(search, WorkerOrder.NAME, false, null);
+            WorkerSearch query = new WorkerSearch(search, WorkerOrder.NAME, false, null);
             query(keys(), new RosterQuery.SelectWorkers(query, Integer.MAX_VALUE))
                     .forEach((key, found) -> parts.put(
                             key,

@@ -3,7 +3,7 @@ package dev.dispatch.grid.registry;
 import com.hazelcast.core.ReadOnly;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerLookupResult;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.UUID;
 /** A command that changes nothing, so that only the owner of a roster executes it. */
 public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
     /** Asks for the first workers of a query. */
-    record SelectWorkers(WorkerQuery query, int limit) implements RosterQuery<Roster.Slice> {
+    record SelectWorkers(WorkerSearch query, int limit) implements RosterQuery<Roster.Slice> {
         @Override
         public Roster.Slice run(Roster roster) {
             return roster.select(query, limit);
@@ -21,7 +21,7 @@ public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
     }
 
     /** Asks for about every {@code step}-th worker of a query. */
-    record SampleWorkers(WorkerQuery query, int step) implements RosterQuery<Roster.Slice> {
+    record SampleWorkers(WorkerSearch query, int step) implements RosterQuery<Roster.Slice> {
         @Override
         public Roster.Slice run(Roster roster) {
             return roster.sample(query, step);

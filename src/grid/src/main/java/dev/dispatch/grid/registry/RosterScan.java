@@ -3,7 +3,7 @@ package dev.dispatch.grid.registry;
 import dev.dispatch.grid.member.transport.BatchScope;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -29,7 +29,7 @@ final class RosterScan {
     private static final int READ_AHEAD = 32;
 
     private static final RosterQuery<Roster.Slice> FIRST_WORKERS =
-            new RosterQuery.SelectWorkers(new WorkerQuery("", WorkerOrder.NAME, false, null), SMALL);
+            new RosterQuery.SelectWorkers(new WorkerSearch("", WorkerOrder.NAME, false, null), SMALL);
 
     private final RosterClient client;
     private final Set<Integer> unread;

@@ -6,7 +6,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import dev.dispatch.grid.roster.Roster.Slice;
 import dev.dispatch.grid.roster.SortKeys;
 import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
@@ -50,7 +50,7 @@ public record WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> so
     }
 
     /** Throws {@link WorkersUnavailableException} if too many others wait for deep pages. */
-    public WorkerPage page(WorkerQuery query, int number, int size) {
+    public SnapshotPage page(WorkerSearch query, int number, int size) {
         long offset = (long) number * size;
         if (offset < DEEP) {
             return page(query, offset, number, size);
@@ -74,15 +74,15 @@ public record WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> so
         }
     }
 
-    private WorkerPage page(WorkerQuery query, long offset, int number, int size) {
+    private SnapshotPage page(WorkerSearch query, long offset, int number, int size) {
         Part part = query.order().equals(WorkerOrder.CENTER)
                 ? partByCenter(query, offset, size)
                 : part(rosters.all(), query, offset, size);
-        return new WorkerPage(part.workers(), number, size, part.matching());
+        return new SnapshotPage(part.workers(), number, size, part.matching());
     }
 
     /** Sorts by instance, and by name within an instance. */
-    private Part partByCenter(WorkerQuery query, long offset, int size) {
+    private Part partByCenter(WorkerSearch query, long offset, int size) {
         Comparator<String> order = query.descending() ? Comparator.reverseOrder() : Comparator.naturalOrder();
         Map<String, Map<Integer, Slice>> slicesByCity = new TreeMap<>(order);
         ask(rosters.all(), query, new RosterQuery.SelectWorkers(query, 0))
@@ -103,7 +103,7 @@ public record WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> so
         return new Part(workers, before);
     }
 
-    private Part part(Set<Integer> keys, WorkerQuery query, long offset, int size) {
+    private Part part(Set<Integer> keys, WorkerSearch query, long offset, int size) {
         // half a step in each roster, and two standard deviations of the sampled part
         int margin = (int) (keys.size() / 2.0 + 2 * Math.sqrt(10.0 * offset) / SAMPLE_STEP);
         int last = (int) (offset / SAMPLE_STEP) - 1 - margin;
@@ -116,7 +116,7 @@ public record WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> so
                         .sorted(order(query))
                         .toList();
         for (last = Math.min(last, samples.size() - 1); last >= 0; last -= margin) {
-            WorkerQuery rest = query.startingAfter(samples.get(last));
+            WorkerSearch rest = query.startingAfter(samples.get(last));
             long skipped =
                     sum(ask(keys, rest, new RosterQuery.SelectWorkers(rest, 0)).values(), Slice::skipped);
             if (skipped <= offset) {
@@ -126,7 +126,7 @@ public record WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> so
         return gather(keys, query, offset, size);
     }
 
-    private Part gather(Set<Integer> keys, WorkerQuery query, long offset, int size) {
+    private Part gather(Set<Integer> keys, WorkerSearch query, long offset, int size) {
         long needed = offset + size;
         Map<Integer, Slice> slices = new HashMap<>();
         Set<Integer> incomplete = keys;
@@ -142,8 +142,8 @@ public record WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> so
         return new Part(workers, sum(slices.values(), Slice::matching));
     }
 
-    private Map<Integer, Slice> ask(Set<Integer> keys, WorkerQuery query, RosterQuery<Slice> request) {
-        WorkerQuery.Filter filter = query.filter();
+    private Map<Integer, Slice> ask(Set<Integer> keys, WorkerSearch query, RosterQuery<Slice> request) {
+        WorkerSearch.Filter filter = query.filter();
         return filter != null && filter.readsStates()
                 ? queryWithPauses(client, keys, request)
                 : client.query(keys, request);
@@ -175,7 +175,7 @@ public record WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> so
     }
 
     /** The rosters which may have more of the needed workers than they were asked for. */
-    private Set<Integer> incomplete(Map<Integer, Slice> slices, WorkerQuery query, long needed) {
+    private Set<Integer> incomplete(Map<Integer, Slice> slices, WorkerSearch query, long needed) {
         Optional<WorkerSnapshot> last = sorted(slices, query).skip(needed - 1).findFirst();
         return slices.entrySet().stream()
                 .filter(entry -> {
@@ -189,13 +189,13 @@ public record WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> so
                 .collect(Collectors.toSet());
     }
 
-    private Stream<WorkerSnapshot> sorted(Map<Integer, Slice> slices, WorkerQuery query) {
+    private Stream<WorkerSnapshot> sorted(Map<Integer, Slice> slices, WorkerSearch query) {
         return slices.values().stream()
                 .flatMap(slice -> slice.workers().stream())
                 .sorted(order(query));
     }
 
-    private Comparator<WorkerSnapshot> order(WorkerQuery query) {
+    private Comparator<WorkerSnapshot> order(WorkerSearch query) {
         Comparator<WorkerSnapshot> ascending = query.order().comparator(sortKeys);
         return query.descending() ? ascending.reversed() : ascending;
     }

@@ -33,7 +33,7 @@ public abstract class Roster {
      * A part of a query's result.
      *
      * @param matching number of matching workers in the roster
-     * @param skipped number of those that do not come after {@link WorkerQuery#after}
+     * @param skipped number of those that do not come after {@link WorkerSearch#after}
      * @param workers the requested workers, in order
      */
     public record Slice(int matching, int skipped, List<WorkerSnapshot> workers) {
@@ -208,12 +208,12 @@ public abstract class Roster {
     }
 
     /** The first workers of a query. */
-    public Slice select(WorkerQuery query, int limit) {
+    public Slice select(WorkerSearch query, int limit) {
         return new RosterSearch(workers, query).first(limit);
     }
 
     /** About every {@code step}-th worker of a query. Counts only a part of the workers. */
-    public Slice sample(WorkerQuery query, int step) {
+    public Slice sample(WorkerSearch query, int step) {
         return new RosterSearch(workers, query).sample(step);
     }
 

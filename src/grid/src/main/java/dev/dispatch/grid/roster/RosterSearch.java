@@ -18,14 +18,14 @@ final class RosterSearch {
     private record Found(long rank, String name, int slot) {}
 
     private final WorkerColumns workers;
-    private final WorkerQuery query;
+    private final WorkerSearch query;
     private final IntToLongFunction ranks;
     private final @Nullable Found after;
     private final Comparator<Found> order = (a, b) -> compare(a.slot(), b);
     private int matching;
     private int skipped;
 
-    RosterSearch(WorkerColumns workers, WorkerQuery query) {
+    RosterSearch(WorkerColumns workers, WorkerSearch query) {
         this.workers = workers;
         this.query = query;
         this.ranks = query.order().ranks(workers);

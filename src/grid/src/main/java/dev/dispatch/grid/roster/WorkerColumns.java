@@ -43,7 +43,7 @@ public abstract class WorkerColumns {
     protected void clearState(int slot) {}
 
     /** Returns a test of slots. */
-    protected IntPredicate matcher(WorkerQuery.Filter filter) {
+    protected IntPredicate matcher(WorkerSearch.Filter filter) {
         throw new UnsupportedOperationException("Only the workers of applications have filters");
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param filter narrows the names or the search; null for none
  */
 public record WorkerSelection(
-        List<String> names, @Nullable String search, long enlistedUntil, WorkerQuery.@Nullable Filter filter) {
+        List<String> names, @Nullable String search, long enlistedUntil, WorkerSearch.@Nullable Filter filter) {
     public WorkerSelection(List<String> names, @Nullable String search, long enlistedUntil) {
         this(names, search, enlistedUntil, null);
     }
@@ -83,6 +83,6 @@ public record WorkerSelection(
     }
 
     public Predicate<String> selectsName() {
-        return search == null ? names::contains : new WorkerQuery(search, WorkerOrder.NAME, false, null)::matches;
+        return search == null ? names::contains : new WorkerSearch(search, WorkerOrder.NAME, false, null)::matches;
     }
 }

@@ -4,7 +4,7 @@ import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.store.StoreTable.Row;
 import java.time.InstantSource;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class LostRowCheck {
 
     private static final RosterQuery.SelectWorkers FIRST_WORKER =
-            new RosterQuery.SelectWorkers(new WorkerQuery("", WorkerOrder.NAME, false, null), 1);
+            new RosterQuery.SelectWorkers(new WorkerSearch("", WorkerOrder.NAME, false, null), 1);
 
     /** How long to wait for a roster. It is short, because no call is saved meanwhile. */
     private static final long TIMEOUT_MILLIS = 250;

@@ -28,11 +28,11 @@ import dev.dispatch.grid.registry.PageRequest;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.registry.WorkerPage;
+import dev.dispatch.grid.registry.SnapshotPage;
 import dev.dispatch.grid.registry.WorkerPager;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.grid.sql.StoreException;
@@ -298,8 +298,8 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
     // ---- For the console
 
     /** Returns a page of the living workers. {@code filter} is null for all workers. */
-    public WorkerPage page(PageRequest request, WorkerQuery.@Nullable Filter filter) {
-        WorkerQuery query = new WorkerQuery(request.search(), request.order(), request.descending(), null, filter);
+    public SnapshotPage page(PageRequest request, WorkerSearch.@Nullable Filter filter) {
+        WorkerSearch query = new WorkerSearch(request.search(), request.order(), request.descending(), null, filter);
         return opened().pager().page(query, request.page(), request.size());
     }
 

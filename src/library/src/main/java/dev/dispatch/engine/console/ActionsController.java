@@ -10,7 +10,7 @@ import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.registry.WorkerPager;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerName;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -79,7 +79,7 @@ record ActionsController(KindLookup kinds) {
     ServerResponse terminateAll(ServerRequest request) {
         Map<String, String> parameters = Http.parameters(request, "search", "all", "state");
         String search = PageRequest.search(parameters.getOrDefault("search", ""));
-        WorkerQuery.Filter filter = KindLookup.filter(null, null, parameters.getOrDefault("state", ""));
+        WorkerSearch.Filter filter = KindLookup.filter(null, null, parameters.getOrDefault("state", ""));
         Assert.isTrue(
                 parameters.getOrDefault("all", "false").equals(String.valueOf(search.isEmpty() && filter == null)),
                 "Set either search=… or all=true; state=… can narrow or replace the search");
@@ -98,7 +98,7 @@ record ActionsController(KindLookup kinds) {
 
     private static Outcome apply(
             ServerRequest request, KindClient<?> kind, String action, WorkerSelection asked, int atMost) {
-        WorkerQuery.Filter filter = asked.filter();
+        WorkerSearch.Filter filter = asked.filter();
         boolean needsNames = atMost != UNLIMITED || (filter != null && filter.readsStates());
         WorkerSelection selection = needsNames ? presentMatches(kind, asked, atMost) : asked;
         // Counted first, because the turns change which workers match
@@ -227,7 +227,7 @@ record ActionsController(KindLookup kinds) {
                     .toList());
         }
         String search = PageRequest.search(body.path("search").stringValue(""));
-        WorkerQuery.Filter filter = KindLookup.filter(
+        WorkerSearch.Filter filter = KindLookup.filter(
                 body.path("status").stringValue(null),
                 body.path("cause").stringValue(null),
                 body.path("state").stringValue(""));

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.console;
 
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.Workers;
 import java.security.Principal;
@@ -25,14 +25,14 @@ final class AuditLog {
     static String describe(WorkerSelection selection) {
         List<String> names = selection.names();
         String search = selection.search();
-        WorkerQuery.Filter filter = selection.filter();
+        WorkerSearch.Filter filter = selection.filter();
         if (search == null) {
             return names.stream()
                     .limit(LOGGED_NAMES)
                     .collect(Collectors.joining("', '", "'", names.size() > LOGGED_NAMES ? "', …" : "'"));
         }
         return "all"
-                + (filter == null || filter.condition() == WorkerQuery.Filter.Condition.ANY
+                + (filter == null || filter.condition() == WorkerSearch.Filter.Condition.ANY
                         ? ""
                         : " " + Http.text(filter.condition()))
                 + (filter == null || filter.cause() == 0 ? "" : " with the cause " + KindLookup.id(filter.cause()))

@@ -2,8 +2,8 @@ package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.model.history.FailureGroup;
-import dev.dispatch.grid.roster.WorkerQuery;
-import dev.dispatch.grid.roster.WorkerQuery.Filter.Condition;
+import dev.dispatch.grid.roster.WorkerSearch;
+import dev.dispatch.grid.roster.WorkerSearch.Filter.Condition;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -60,7 +60,7 @@ public record KindLookup(
     }
 
     /** Reads the criteria that lists and actions share. Null for all workers. */
-    static WorkerQuery.@Nullable Filter filter(@Nullable String status, @Nullable String cause, String state) {
+    static WorkerSearch.@Nullable Filter filter(@Nullable String status, @Nullable String cause, String state) {
         if (status == null && cause == null && state.isEmpty()) {
             return null;
         }
@@ -74,7 +74,7 @@ public record KindLookup(
                 cause == null || cause.matches("(?!0{16})[0-9a-f]{16}"),
                 "cause must be that of a group of failures, not '" + cause + "'");
         Condition implied = cause == null ? Condition.ANY : Condition.FAILING;
-        return new WorkerQuery.Filter(
+        return new WorkerSearch.Filter(
                 status == null
                         ? implied
                         : Condition.valueOf(status.toUpperCase(Locale.ROOT).replace('-', '_')),

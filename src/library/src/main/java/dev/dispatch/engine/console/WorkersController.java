@@ -7,7 +7,7 @@ import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.PageRequest;
-import dev.dispatch.grid.registry.WorkerPage;
+import dev.dispatch.grid.registry.SnapshotPage;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSnapshot;
@@ -48,7 +48,7 @@ record WorkersController(
             return json(
                     page, ended.workers().stream().map(WorkerResource::ofEnded).toList(), ended.matching());
         }
-        WorkerPage living =
+        SnapshotPage living =
                 kind.page(page, KindLookup.filter(parameters.get("status"), parameters.get("cause"), state));
         return json(page, resources(kind, living.content()), living.totalElements());
     }

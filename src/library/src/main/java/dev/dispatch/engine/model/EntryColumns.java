@@ -13,7 +13,7 @@ import dev.dispatch.engine.model.value.Cutoff;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerColumns;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.Set;
@@ -128,7 +128,7 @@ final class EntryColumns extends WorkerColumns {
     }
 
     @Override
-    protected IntPredicate matcher(WorkerQuery.Filter filter) {
+    protected IntPredicate matcher(WorkerSearch.Filter filter) {
         IntPredicate inCondition = slot -> isInCondition(slot, filter);
         if (!filter.readsStates()) {
             return inCondition;
@@ -137,7 +137,7 @@ final class EntryColumns extends WorkerColumns {
         return inCondition.and(slot -> text.occursIn(entry(slot).state()));
     }
 
-    private boolean isInCondition(int slot, WorkerQuery.Filter filter) {
+    private boolean isInCondition(int slot, WorkerSearch.Filter filter) {
         WorkerEntry entry = entryIfUnpacked(slot);
         return switch (filter.condition()) {
             case ANY -> true;

@@ -4,7 +4,7 @@ import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.registry.PlannedTermination;
 import dev.dispatch.center.web.HeroView;
 import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.WorkerPage;
+import dev.dispatch.grid.registry.SnapshotPage;
 import dev.dispatch.grid.roster.WorkerOrder;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Instant;
@@ -14,12 +14,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One page of the table of superheroes. */
-record HeroTable(HeroView view, WorkerPage page, List<Row> rows) {
+record HeroTable(HeroView view, SnapshotPage page, List<Row> rows) {
     private static final int PAGES_WITHOUT_INPUT = 3;
     private static final Set<String> NO_COUNTS = Set.of("name", "activity", "health", "center", "nextTurnAt");
 
     static HeroTable of(HeroView view, Sections from) {
-        WorkerPage page =
+        SnapshotPage page =
                 from.registry().page(view.search(), view.order(), view.descending(), view.page(), view.size());
         List<PlannedTermination> planned = from.terminations().planned();
         Instant now = from.clusterClock().instant();

@@ -7,12 +7,12 @@ import dev.dispatch.grid.registry.HeapCapacity;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.registry.Rosters;
-import dev.dispatch.grid.registry.WorkerPage;
+import dev.dispatch.grid.registry.SnapshotPage;
 import dev.dispatch.grid.registry.WorkerPager;
 import dev.dispatch.grid.roster.WorkerLookupResult;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.InsufficientMemoryException;
@@ -155,8 +155,8 @@ public class HeroRegistry {
      * Returns a page of the heroes whose names contain {@code search}, ignoring case. An empty search matches all
      * heroes. Pages are counted from 0, and have a size of at least 1.
      */
-    public WorkerPage page(String search, WorkerOrder order, boolean descending, int page, int size) {
-        return pager.page(new WorkerQuery(search, order, descending, null), page, size);
+    public SnapshotPage page(String search, WorkerOrder order, boolean descending, int page, int size) {
+        return pager.page(new WorkerSearch(search, order, descending, null), page, size);
     }
 
     /** Counts the living heroes of the cluster. */

@@ -12,7 +12,7 @@ import dev.dispatch.center.web.HeroView;
 import dev.dispatch.center.web.RequestAuditor;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.PageRequest;
-import dev.dispatch.grid.registry.WorkerPage;
+import dev.dispatch.grid.registry.SnapshotPage;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSelection;
 import io.swagger.v3.oas.annotations.Operation;
@@ -126,7 +126,7 @@ record HeroesApiController(HeroRegistry registry, RequestAuditor audit) {
     @GetMapping
     HeroPageResource list(@Parameter(hidden = true) @RequestParam Map<String, String> parameters) {
         HeroView view = BadRequest.ifInvalid(() -> HeroView.of(parameters));
-        WorkerPage page = registry.page(view.search(), view.order(), view.descending(), view.page(), view.size());
+        SnapshotPage page = registry.page(view.search(), view.order(), view.descending(), view.page(), view.size());
         return new HeroPageResource(
                 page.content().stream().map(HeroResource::of).toList(),
                 new HeroPageResource.Page(page.size(), page.number(), page.totalElements(), page.totalPages()));

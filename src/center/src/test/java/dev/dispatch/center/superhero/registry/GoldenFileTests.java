@@ -28,7 +28,7 @@ import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterSnapshot;
 import dev.dispatch.grid.roster.Tombstone;
 import dev.dispatch.grid.roster.WorkerLookupResult;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.testing.MemberSerialization;
 import dev.dispatch.testing.Slow;
@@ -187,7 +187,7 @@ class GoldenFileTests extends SharedClusterTest {
         Config config = new Config();
         CompactType.register(config, List.copyOf(types(member).values()));
         var onlyInSamples = new JavaSerializationFilterConfig();
-        onlyInSamples.getWhitelist().addClasses(WorkerQuery.Filter.class.getName());
+        onlyInSamples.getWhitelist().addClasses(WorkerSearch.Filter.class.getName());
         config.getSerializationConfig().getCompactSerializationConfig().setZeroConfigFilter(onlyInSamples);
         return MemberSerialization.service(config);
     }

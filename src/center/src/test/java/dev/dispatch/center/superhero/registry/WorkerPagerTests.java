@@ -7,10 +7,10 @@ import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.patrol.SharedClusterTest;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.Rosters;
-import dev.dispatch.grid.registry.WorkerPage;
+import dev.dispatch.grid.registry.SnapshotPage;
 import dev.dispatch.grid.registry.WorkerPager;
 import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
@@ -68,7 +68,7 @@ class WorkerPagerTests extends SharedClusterTest {
     void deepPagesAreRefusedWhileOthersAreSearched() {
         WorkerPager pager = new WorkerPager(
                 gotham.bean(Rosters.class), gotham.bean(HeroRosterClient.class), Superhero.SORT_KEYS, new Semaphore(0));
-        WorkerQuery query = new WorkerQuery("", WorkerOrder.NAME, false, null);
+        WorkerSearch query = new WorkerSearch("", WorkerOrder.NAME, false, null);
 
         assertThat(pager.page(query, 19, SIZE).totalElements()).isZero();
         assertThatThrownBy(() -> pager.page(query, 20, SIZE))
@@ -84,7 +84,7 @@ class WorkerPagerTests extends SharedClusterTest {
             List<LocatedWorker> sorted,
             int number) {
         int from = Math.min(sorted.size(), number * SIZE);
-        WorkerPage page = pager.page(new WorkerQuery(search, order, descending, null), number, SIZE);
+        SnapshotPage page = pager.page(new WorkerSearch(search, order, descending, null), number, SIZE);
         assertThat(page.content())
                 .as("page %d of '%s' by %s, descending %s", number, search, order, descending)
                 .isEqualTo(sorted.subList(from, Math.min(sorted.size(), from + SIZE)));

@@ -16,7 +16,7 @@ import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerColumns;
 import dev.dispatch.grid.roster.WorkerLookupResult;
 import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.AbstractSet;
 import java.util.Arrays;
@@ -167,8 +167,8 @@ class RosterTests {
     void searchMatchesPartOfNameIgnoringCase() {
         enlist(roster, 0, "Captain 2", "Doctor 1", "Captain 12", "Captain 1");
 
-        Roster.Slice captains = roster.select(new WorkerQuery("CAPTAIN 1", WorkerOrder.NAME, false, null), 10);
-        Roster.Slice nobody = roster.select(new WorkerQuery("nobody", WorkerOrder.NAME, false, null), 10);
+        Roster.Slice captains = roster.select(new WorkerSearch("CAPTAIN 1", WorkerOrder.NAME, false, null), 10);
+        Roster.Slice nobody = roster.select(new WorkerSearch("nobody", WorkerOrder.NAME, false, null), 10);
 
         assertThat(captains.workers()).extracting(WorkerSnapshot::name).containsExactly("Captain 1", "Captain 12");
         assertThat(captains.matching()).isEqualTo(2);

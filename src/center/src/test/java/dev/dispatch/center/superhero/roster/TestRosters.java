@@ -6,7 +6,7 @@ import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.grid.roster.MembershipView;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Duration;
@@ -54,7 +54,7 @@ public final class TestRosters {
     }
 
     public static List<WorkerSnapshot> allHeroes(HeroRoster roster) {
-        return roster.select(new WorkerQuery("", WorkerOrder.NAME, false, null), Integer.MAX_VALUE)
+        return roster.select(new WorkerSearch("", WorkerOrder.NAME, false, null), Integer.MAX_VALUE)
                 .workers();
     }
 }

@@ -39,7 +39,7 @@ import dev.dispatch.grid.registry.ProtocolTypes;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import java.util.List;
 import java.util.Objects;
 
@@ -132,7 +132,7 @@ public final class WorkerProtocol {
                         History.of(0, 0, History.Outcome.COMPLETED, "", null, null),
                         in -> Objects.requireNonNull(History.read(in.readString("lines"))),
                         (out, history) -> out.writeString("lines", History.write(history))),
-                recordType("dispatch.filter", WorkerQuery.Filter.class),
+                recordType("dispatch.filter", WorkerSearch.Filter.class),
                 recordType("dispatch.find-overview", WorkerCommand.FindOverview.class),
                 recordType("dispatch.roster-overview", RosterOverview.class),
                 recordType("dispatch.failure-group", FailureGroup.class),

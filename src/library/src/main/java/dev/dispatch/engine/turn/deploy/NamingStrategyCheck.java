@@ -6,7 +6,7 @@ import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.registry.RosterQuery;
 import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.worker.Workers;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class NamingStrategyCheck {
 
     /** One state of each roster; none if the rosters do not answer soon. */
     private static List<byte[]> sample(BatchingRosters rosters) {
-        WorkerQuery any = new WorkerQuery("", WorkerOrder.NAME, false, null);
+        WorkerSearch any = new WorkerSearch("", WorkerOrder.NAME, false, null);
         return rosters
                 .submit(rosters.all(), new RosterQuery.SelectWorkers(any, 1))
                 .toCompletableFuture()

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param after excludes this worker and all before it; it may live in another roster
  * @param filter null for all workers
  */
-public record WorkerQuery(
+public record WorkerSearch(
         String search,
         WorkerOrder order,
         boolean descending,
@@ -45,7 +45,7 @@ public record WorkerQuery(
         }
     }
 
-    public WorkerQuery(String search, WorkerOrder order, boolean descending, @Nullable WorkerSnapshot after) {
+    public WorkerSearch(String search, WorkerOrder order, boolean descending, @Nullable WorkerSnapshot after) {
         this(search, order, descending, after, null);
     }
 
@@ -54,8 +54,8 @@ public record WorkerQuery(
         return filter == null ? byName : byName.and(workers.matcher(filter));
     }
 
-    public WorkerQuery startingAfter(WorkerSnapshot worker) {
-        return new WorkerQuery(search, order, descending, worker, filter);
+    public WorkerSearch startingAfter(WorkerSnapshot worker) {
+        return new WorkerSearch(search, order, descending, worker, filter);
     }
 
     /** Compares first letters before it calls {@code regionMatches}, which alone takes five times as long. */

@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param number from 0
  */
-public record WorkerPage(List<LocatedWorker> content, int number, int size, long totalElements) {
+public record SnapshotPage(List<LocatedWorker> content, int number, int size, long totalElements) {
     public long totalPages() {
         return (totalElements + size - 1) / size;
     }
