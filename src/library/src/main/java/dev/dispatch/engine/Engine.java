@@ -397,7 +397,8 @@ public final class Engine implements AopInfrastructureBean {
      * deferred until it {@linkplain #takeTurns takes turns}. It is promoted at once only if the cluster needs it.
      */
     private void joinCluster() {
-        overview = new Overview(hazelcast(), instances(), member().aloneCheck(), store, membership);
+        overview = new Overview(
+                hazelcast(), instances(), member().aloneCheck(), store, membership, shared().events()::publish);
         drain().deferPromotion();
         member().join();
         membership.ifPresent(MembershipService::allowResets);

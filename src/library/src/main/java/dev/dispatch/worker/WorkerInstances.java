@@ -1,15 +1,16 @@
 package dev.dispatch.worker;
 
 import java.util.List;
+import java.util.NoSuchElementException;
 
 /**
- * Names the instances of the application, as {@link Status#instance} does. Inject it into any bean. Like
- * {@link Workers}, it works once the application has started. No method waits for the network. Thread-safe.
+ * Lists and drains the instances of the application. Inject it into any bean. Like {@link Workers}, it works once the
+ * application has started. Only {@link #drain} and {@link #resume} wait for the network. Thread-safe.
  *
  * <p>With {@link AutoConfigureTestWorkers}, there is one instance, named {@code Test}.
  */
 public interface WorkerInstances {
-    /** The name of this instance. */
+    /** The name of this instance, as in {@link Status#instance}. */
     String ownName();
 
     /**
@@ -18,4 +19,28 @@ public interface WorkerInstances {
      * network split. So do not choose a leader from it; use a worker or a {@link Recurring} method instead.
      */
     List<String> names();
+
+    /**
+     * The instances that this one sees, the oldest first. An instance that starts or stops may be missing, also this
+     * one. To learn of changes, listen for an {@link InstanceChangedEvent}.
+     */
+    List<WorkerInstance> all();
+
+    /**
+     * Asks an instance to give its workers to the others, and returns before they have moved. Does nothing if the
+     * instance is drained.
+     *
+     * @throws NoSuchElementException if there is no instance of this name
+     * @throws IllegalStateException if too few active instances would remain
+     */
+    void drain(String name);
+
+    /**
+     * Asks a drained instance to take workers again, and returns before they have moved. Does nothing if the instance
+     * is active.
+     *
+     * @throws NoSuchElementException if there is no instance of this name
+     * @throws IllegalStateException if the instance is caller-only
+     */
+    void resume(String name);
 }

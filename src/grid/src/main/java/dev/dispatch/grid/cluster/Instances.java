@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,6 +47,8 @@ public class Instances {
 
     private volatile View view = new View(Set.of(), Set.of(), Set.of(), 0);
 
+    private final List<Consumer<Instance>> statusListeners = new CopyOnWriteArrayList<>();
+
     Instances(
             HazelcastInstance hazelcast,
             LocalInstance self,
@@ -67,6 +71,11 @@ public class Instances {
                 MemberConfig.isCallerOnly(cluster.getLocalMember()));
     }
 
+    /** Passes each further status of any instance to a listener, which must not block. */
+    public void onEachStatus(Consumer<Instance> listener) {
+        statusListeners.add(listener);
+    }
+
     /** Called for each status of an instance, also of this one. */
     void onStatus(Instance status) {
         history.rememberProcesses();
@@ -75,6 +84,7 @@ public class Instances {
             return; // an older status that arrived late
         }
         statuses.put(status.id(), status);
+        statusListeners.forEach(listener -> listener.accept(status));
         if (known == null && !status.id().equals(self.id())) {
             self.announceAgain(); // a new instance may have missed the status of this instance
         }

@@ -48,7 +48,7 @@ public record WorkerEventPublisher(ApplicationEventPublisher application, Execut
                 letter.failure());
     }
 
-    private void publish(Object event) {
+    public void publish(Object event) {
         executor.execute(() -> {
             try {
                 application.publishEvent(event);

@@ -7,20 +7,14 @@ import dev.dispatch.engine.settings.LibrarySetting;
 import dev.dispatch.engine.testkit.ManualClock;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.recurring.RecurringMethod;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.UnknownSettings;
 import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.WorkerInstances;
 import dev.dispatch.worker.Workers;
-import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -93,7 +87,7 @@ class WorkersAutoConfiguration {
 
     @Bean("dispatch.instances")
     WorkerInstances dispatchInstances(ObjectProvider<Engine> engines) {
-        return new InstanceNames(engines.getIfAvailable());
+        return new ClusterInstances(engines.getIfAvailable());
     }
 
     @Bean
@@ -131,34 +125,6 @@ class WorkersAutoConfiguration {
 
     static boolean isEnabled(Environment settings) {
         return LibrarySetting.ENABLED.valueIn(settings);
-    }
-
-    /** Not a record, because an aspect of the application needs a subclass. */
-    static class InstanceNames implements WorkerInstances {
-        private final @Nullable Engine engine;
-
-        InstanceNames(@Nullable Engine engine) {
-            this.engine = engine;
-        }
-
-        @Override
-        public String ownName() {
-            return instances().self().name();
-        }
-
-        @Override
-        public List<String> names() {
-            // An instance that is starting or stopping may not see itself
-            Stream<String> seen = instances().all().stream().map(Instance::name);
-            return Stream.concat(Stream.of(ownName()), seen).distinct().sorted().toList();
-        }
-
-        private Instances instances() {
-            if (engine == null) {
-                throw new WorkersUnavailableException("There are no instances, as dispatch.enabled=false", null);
-            }
-            return engine.instances();
-        }
     }
 
     /** Explains the 404 of the console in a web application without Spring MVC, such as one on WebFlux or Jersey. */

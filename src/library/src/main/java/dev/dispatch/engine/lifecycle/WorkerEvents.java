@@ -4,6 +4,7 @@ import dev.dispatch.engine.beans.WorkerEventPublisher;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.turn.observation.RosterEventListener;
 import dev.dispatch.grid.time.Daemons;
+import dev.dispatch.worker.InstanceChangedEvent;
 import dev.dispatch.worker.Workers;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -16,8 +17,8 @@ import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Publishes the events of workers in order on a thread of its own, so that no listener holds up a turn. The queue is
- * bounded, and the thread exists only while there are events. Thread-safe.
+ * Publishes the events of workers and instances in order on a thread of its own, so that no listener holds up a turn.
+ * The queue is bounded, and the thread exists only while there are events. Thread-safe.
  */
 public final class WorkerEvents implements RosterEventListener, AutoCloseable {
     static final int CAPACITY = 50_000;
@@ -47,6 +48,10 @@ public final class WorkerEvents implements RosterEventListener, AutoCloseable {
     @Override
     public void on(String kind, int roster, RosterEvents events) {
         publisher.on(kind, roster, events);
+    }
+
+    public void publish(InstanceChangedEvent event) {
+        publisher.publish(event);
     }
 
     private void drop() {

@@ -7,6 +7,8 @@ import dev.dispatch.engine.overview.Overview.Departure;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.member.HostName;
+import dev.dispatch.worker.InstanceChangedEvent;
+import dev.dispatch.worker.InstanceChangedEvent.Change;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,10 +17,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs each instance that leaves the cluster or is lost, and remembers it for the console. Thread-safe. */
+/** Logs and reports each instance that leaves the cluster or is lost, and remembers it for the console. Thread-safe. */
 final class Departures extends MembershipAdapter {
     private static final Duration RETENTION = Duration.ofMinutes(10);
     private static final int MAX_KEPT = 50;
@@ -27,9 +30,11 @@ final class Departures extends MembershipAdapter {
 
     private final Instances instances;
     private final InstantSource clock;
+    private final Consumer<InstanceChangedEvent> events;
     private final Deque<Departure> latestFirst = new ArrayDeque<>();
 
-    Departures(Instances instances, InstantSource clock) {
+    Departures(Instances instances, InstantSource clock, Consumer<InstanceChangedEvent> events) {
+        this.events = events;
         this.instances = instances;
         this.clock = clock;
     }
@@ -50,6 +55,7 @@ final class Departures extends MembershipAdapter {
         } else {
             log.info("{} left; its workers have moved to the other instances", name);
         }
+        events.accept(new InstanceChangedEvent(name, isLost ? Change.LOST : Change.LEFT));
         latestFirst.addFirst(
                 new Departure(name, host, Overview.text(member.getSocketAddress()), clock.instant(), isLost));
         if (latestFirst.size() > MAX_KEPT) {

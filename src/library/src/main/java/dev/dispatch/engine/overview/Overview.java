@@ -19,6 +19,7 @@ import dev.dispatch.grid.cluster.checks.AloneCheck;
 import dev.dispatch.grid.member.HostName;
 import dev.dispatch.grid.member.MemberConfig;
 import dev.dispatch.grid.member.PeerQuery;
+import dev.dispatch.worker.InstanceChangedEvent;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,20 +131,22 @@ public final class Overview {
     private final Optional<MembershipService> membership;
     private final Departures departures;
 
-    /** Answers other instances, and notes their departures, from now on. */
+    /** Answers other instances, and reports their arrivals and departures, from now on. */
     public Overview(
             HazelcastInstance hazelcast,
             Instances instances,
             AloneCheck alone,
             Optional<WorkerStore> store,
-            Optional<MembershipService> membership) {
+            Optional<MembershipService> membership,
+            Consumer<InstanceChangedEvent> events) {
         this.cluster = hazelcast.getCluster();
         this.partitions = hazelcast.getPartitionService().getPartitions();
         this.instances = instances;
         this.alone = alone;
         this.store = store;
         this.membership = membership;
-        this.departures = new Departures(instances, InstantSource.system());
+        this.departures = new Departures(instances, InstantSource.system(), events);
+        instances.onEachStatus(new Arrivals(instances, events));
         cluster.addMembershipListener(departures);
         this.query = new PeerQuery<>(hazelcast, TIMEOUT);
         PeerQuery.answer(hazelcast.getUserContext(), DescribeInstance.class, question -> answer());
@@ -201,6 +205,15 @@ public final class Overview {
                 : store.map(opened -> opened.status().heapShortage()).orElse(alone.warning());
     }
 
+    /** The part of the rosters that an instance owns, from 0 to 1. Asks no other instance. */
+    public double shareOf(UUID id) {
+        double owned = partitions.stream()
+                .map(Partition::getOwner)
+                .filter(owner -> owner != null && owner.getUuid().equals(id))
+                .count();
+        return owned / partitions.size();
+    }
+
     private CompletableFuture<Optional<Answer>> ask(Member member) {
         if (member.localMember()) {
             return CompletableFuture.completedFuture(Optional.of(answer()));
@@ -221,10 +234,6 @@ public final class Overview {
 
     private ClusterInstance describe(Instance instance, Member member, Optional<Answer> answer) {
         String startedAt = member.getAttribute(MemberConfig.STARTED_AT);
-        double owned = partitions.stream()
-                .map(Partition::getOwner)
-                .filter(member::equals)
-                .count();
         return new ClusterInstance(
                 instance.id(),
                 instance.name(),
@@ -236,7 +245,7 @@ public final class Overview {
                 member.getAttribute(MemberConfig.VERSION),
                 member.getAttribute(MemberConfig.DISPATCH_VERSION),
                 startedAt == null ? null : Instant.parse(startedAt),
-                owned / partitions.size(),
+                shareOf(instance.id()),
                 answer.isPresent(),
                 answer.map(given -> given.trouble() == null).orElse(null),
                 answer.map(Answer::trouble).orElse(null),

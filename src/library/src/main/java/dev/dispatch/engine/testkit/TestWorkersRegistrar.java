@@ -6,6 +6,7 @@ import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.recurring.JobReconciler;
 import dev.dispatch.worker.AutoConfigureTestWorkers;
 import dev.dispatch.worker.TestWorkers;
+import dev.dispatch.worker.WorkerInstance;
 import dev.dispatch.worker.WorkerInstances;
 import dev.dispatch.worker.Workers;
 import java.time.Instant;
@@ -13,6 +14,7 @@ import java.time.InstantSource;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -105,6 +107,29 @@ public final class TestWorkersRegistrar implements ImportBeanDefinitionRegistrar
         @Override
         public List<String> names() {
             return List.of(ownName());
+        }
+
+        @Override
+        public List<WorkerInstance> all() {
+            return List.of(new WorkerInstance(ownName(), WorkerInstance.State.ACTIVE, 1, true));
+        }
+
+        @Override
+        public void drain(String name) {
+            requireOwn(name);
+            throw new IllegalStateException("Cannot drain %s: it is the last active instance".formatted(name));
+        }
+
+        @Override
+        public void resume(String name) {
+            requireOwn(name);
+        }
+
+        private void requireOwn(String name) {
+            if (!name.equals(ownName())) {
+                throw new NoSuchElementException(
+                        "There is no instance '%s'; a test has only %s".formatted(name, ownName()));
+            }
         }
     }
 

@@ -34,7 +34,7 @@ class DeparturesTests {
 
     private Instant now = Instant.EPOCH;
     private final Instances instances = mock(Instances.class);
-    private final Departures departures = new Departures(instances, () -> now);
+    private final Departures departures = new Departures(instances, () -> now, event -> {});
 
     @Test
     void lossAndGracefulStopStayForTenMinutes(CapturedOutput log) {
