@@ -23,9 +23,10 @@ import java.util.stream.Stream;
  * committed the change by then, so it also survives a crash of all. While the store is away, a change is refused,
  * except in a listener after a commit. The setting {@code dispatch.store.acknowledge} chooses other rules.
  *
- * <p>In a writing transaction, {@code enlist}, {@link #put}, {@link #update}, {@link #send}, {@link #run} and
- * {@link #terminate} throw an {@link IllegalStateException}, because their change would stay after a rollback. Use
- * {@link #onCommit} there. They do not throw in a listener after the commit, or in a transactional test of Spring.
+ * <p>In a writing transaction, {@code enlist}, {@link #put}, {@link #update}, {@link #send}, {@link #run},
+ * {@link #terminate} and {@link #terminateAll} throw an {@link IllegalStateException}, because their change would stay
+ * after a rollback. Use {@link #onCommit} there. They do not throw in a listener after the commit, or in a
+ * transactional test of Spring.
  *
  * <p>A method throws an {@link IllegalArgumentException}, and changes nothing, if a new name is invalid, or if a state
  * or message is too large or would not come back equal from JSON.
@@ -216,6 +217,23 @@ public interface Workers<S> {
     Stream<Status<S>> stream();
 
     /**
+     * Returns one page of the workers that a query finds. A page is no snapshot of one moment, so a worker that changes
+     * between two calls can be on both pages, or on none. To visit each worker, use {@link #stream}.
+     *
+     * <p>A query that names a field reads the states, and pauses in between, so that turns stay punctual.
+     *
+     * @param number from 0
+     * @param size from 1 to 500
+     * @throws WorkersUnavailableException also if several other threads wait for pages beyond the first 1,000 workers,
+     *     which this instance finds one at a time
+     * @throws UnreadableStateException if a state on this page does not fit the type
+     */
+    WorkerPage<S> page(WorkerQuery query, int number, int size);
+
+    /** Counts the workers that a query finds. */
+    long count(WorkerQuery query);
+
+    /**
      * Changes the state of a worker between two turns, and returns the new state. The function runs in the calling
      * thread and is retried on a conflict, so it must have no side effects. Waits for a running turn or message, up to
      * the timeout of the kind. It does not wait for the other messages in the mailbox.
@@ -269,4 +287,11 @@ public interface Workers<S> {
      * ends.
      */
     boolean terminate(String name);
+
+    /**
+     * {@linkplain #terminate Terminates} the workers that a query finds, and returns how many. It is not atomic, so
+     * after an exception, some of them may be gone. To make a retry spare newer workers, use
+     * {@link WorkerQuery#enlistedBefore}.
+     */
+    long terminateAll(WorkerQuery query);
 }

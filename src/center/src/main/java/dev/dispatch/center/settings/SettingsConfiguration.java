@@ -2,10 +2,10 @@ package dev.dispatch.center.settings;
 
 import dev.dispatch.grid.member.MemberConfigCustomizer;
 import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.UnitCheck;
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import dev.dispatch.grid.settings.ListenAddress;
 import dev.dispatch.grid.settings.SettingNames;
+import dev.dispatch.grid.settings.UnitCheck;
 import dev.dispatch.grid.settings.UnknownSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,8 +79,7 @@ class SettingsConfiguration {
         List<InvalidSettingsException> found = new ArrayList<>();
         for (Class<?> type : List.of(DispatchProperties.class, CenterProperties.class)) {
             try {
-                Binder.get(environment)
-                        .bindOrCreate("dispatch", Bindable.of(type), new UnitCheck(BindHandler.DEFAULT));
+                Binder.get(environment).bindOrCreate("dispatch", Bindable.of(type), new UnitCheck(BindHandler.DEFAULT));
             } catch (BindException e) {
                 found.add(InvalidSettingsException.of(e));
             }

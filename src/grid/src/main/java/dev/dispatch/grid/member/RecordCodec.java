@@ -8,6 +8,7 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -56,6 +57,7 @@ public final class RecordCodec<T extends Record> {
         add(double.class, 0.0, CompactReader::readFloat64, CompactWriter::writeFloat64);
         add(boolean.class, false, CompactReader::readBoolean, CompactWriter::writeBoolean);
         add(String.class, "", CompactReader::readString, CompactWriter::writeString);
+        FORMATS.put(BigDecimal.class, new Format<>(null, CompactReader::readDecimal, CompactWriter::writeDecimal));
         add(byte[].class, new byte[0], CompactReader::readArrayOfInt8, CompactWriter::writeArrayOfInt8);
         add(int[].class, new int[0], CompactReader::readArrayOfInt32, CompactWriter::writeArrayOfInt32);
         add(long[].class, new long[0], CompactReader::readArrayOfInt64, CompactWriter::writeArrayOfInt64);

@@ -27,6 +27,10 @@ public record PageRequest(String search, WorkerOrder order, boolean descending, 
 
     public PageRequest {
         search = search(search);
+        checkBounds(page, size);
+    }
+
+    public static void checkBounds(int page, int size) {
         Assert.isTrue(size >= 1 && size <= MAX_SIZE, "size must be 1 to " + MAX_SIZE + ", not " + size);
         int lastPage = Integer.MAX_VALUE / size - 1;
         Assert.isTrue(page >= 0 && page <= lastPage, "page must be 0 to " + lastPage + ", not " + page);

@@ -46,6 +46,14 @@ public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
 
     record Names(List<String> names) {}
 
+    /** Asks for the names of the selected workers. Only applications know this query. */
+    record FindSelectedNames(WorkerSelection selection) implements RosterQuery<Names> {
+        @Override
+        public Names run(Roster roster) {
+            return new Names(roster.selectedNames(selection));
+        }
+    }
+
     /** Asks for the living workers among some names. Only applications know this query. */
     record FindWorkers(List<String> names) implements RosterQuery<Roster.Slice> {
         @Override

@@ -7,6 +7,7 @@ import dev.dispatch.grid.roster.Roster.Slice;
 import dev.dispatch.grid.roster.SortKeys;
 import dev.dispatch.grid.roster.WorkerOrder;
 import dev.dispatch.grid.roster.WorkerSearch;
+import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
  *
  * @param deepPages has one permit, which returns after a pause: deep pages must leave processor time for turns
  */
-public record WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> sortKeys, Semaphore deepPages) {
+public record WorkerPager(RosterClient client, SortKeys<?> sortKeys, Semaphore deepPages) {
     private record Part(List<LocatedWorker> workers, long matching) {}
 
     private static final int SAMPLE_STEP = 100;
@@ -40,13 +41,14 @@ public record WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> so
     private static final int PAUSE_FACTOR = 3;
     private static final Duration MAX_PAUSE = Duration.ofMillis(500);
     private static final Duration MAX_ROSTER_PAUSE = Duration.ofMillis(25);
+    private static final Duration QUICK_BATCH = Duration.ofMillis(2);
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
     /** More would occupy the threads that refresh the pages of all viewers. */
     private static final int MAX_WAITING = 2;
 
-    public WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> sortKeys) {
-        this(rosters, client, sortKeys, new Semaphore(1, true));
+    public WorkerPager(RosterClient client, SortKeys<?> sortKeys) {
+        this(client, sortKeys, new Semaphore(1, true));
     }
 
     /** Throws {@link WorkersUnavailableException} if too many others wait for deep pages. */
@@ -77,7 +79,7 @@ public record WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> so
     private SnapshotPage page(WorkerSearch query, long offset, int number, int size) {
         Part part = query.order().equals(WorkerOrder.CENTER)
                 ? partByCenter(query, offset, size)
-                : part(rosters.all(), query, offset, size);
+                : part(client.keys(), query, offset, size);
         return new SnapshotPage(part.workers(), number, size, part.matching());
     }
 
@@ -85,10 +87,11 @@ public record WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> so
     private Part partByCenter(WorkerSearch query, long offset, int size) {
         Comparator<String> order = query.descending() ? Comparator.reverseOrder() : Comparator.naturalOrder();
         Map<String, Map<Integer, Slice>> slicesByCity = new TreeMap<>(order);
-        ask(rosters.all(), query, new RosterQuery.SelectWorkers(query, 0))
-                .forEach((key, slice) -> slicesByCity
-                        .computeIfAbsent(rosters.ownerName(key), instance -> new HashMap<>())
-                        .put(key, slice));
+        ask(client.keys(), query, new RosterQuery.SelectWorkers(query, 1))
+                .forEach((key, slice) -> slice.workers()
+                        .forEach(first -> slicesByCity
+                                .computeIfAbsent(client.locate(first).instance(), instance -> new HashMap<>())
+                                .put(key, slice)));
         List<LocatedWorker> workers = new ArrayList<>();
         long before = 0;
         for (Map<Integer, Slice> slices : slicesByCity.values()) {
@@ -137,29 +140,52 @@ public record WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> so
         List<LocatedWorker> workers = sorted(slices, query)
                 .skip(offset)
                 .limit(size)
-                .map(rosters::locate)
+                .map(client::locate)
                 .toList();
         return new Part(workers, sum(slices.values(), Slice::matching));
     }
 
     private Map<Integer, Slice> ask(Set<Integer> keys, WorkerSearch query, RosterQuery<Slice> request) {
-        WorkerSearch.Filter filter = query.filter();
-        return filter != null && filter.readsStates()
-                ? queryWithPauses(client, keys, request)
-                : client.query(keys, request);
+        return query.readsStates() ? queryWithPauses(client, keys, request) : client.query(keys, request);
+    }
+
+    /** The number of workers that a query finds. */
+    public long count(WorkerSearch query) {
+        return sum(
+                ask(client.keys(), query, new RosterQuery.SelectWorkers(query, 0))
+                        .values(),
+                Slice::matching);
     }
 
     /**
-     * Asks one roster after the other, and pauses after each for as long as it took. Rosters share their partition
-     * thread, and a turn needs that thread several times. With the pauses, it waits for the search of about one roster.
+     * Selects the workers that match now by their names, so that a change need not read all states on each replica.
+     * Keeps the filter, to spare a worker that stops matching.
+     */
+    public WorkerSelection presentMatches(WorkerSelection selection) {
+        List<String> names =
+                queryWithPauses(client, client.keys(), new RosterQuery.FindSelectedNames(selection)).values().stream()
+                        .flatMap(found -> found.names().stream())
+                        .toList();
+        return new WorkerSelection(names, null, selection.enlistedUntil(), selection.filter());
+    }
+
+    /**
+     * Asks a few rosters at a time, and pauses after each batch for as long as it took. Rosters share their partition
+     * thread, and a turn needs that thread several times. With the pauses, it waits for about one batch. The batches
+     * grow only while they are quick, so large rosters are asked one by one.
      */
     public static <R> Map<Integer, R> queryWithPauses(RosterClient rosters, Set<Integer> keys, RosterQuery<R> query) {
         Map<Integer, R> answers = new HashMap<>();
-        for (int key : keys) {
+        List<Integer> rest = List.copyOf(keys);
+        for (int size = 1; !rest.isEmpty(); ) {
+            List<Integer> batch = rest.subList(0, Math.min(size, rest.size()));
+            rest = rest.subList(batch.size(), rest.size());
             long start = System.nanoTime();
-            answers.putAll(rosters.query(Set.of(key), query));
+            answers.putAll(rosters.query(Set.copyOf(batch), query));
+            long took = System.nanoTime() - start;
+            size = took < QUICK_BATCH.toNanos() ? 2 * size : Math.max(1, size / 2);
             try {
-                NANOSECONDS.sleep(Math.min(System.nanoTime() - start, MAX_ROSTER_PAUSE.toNanos()));
+                NANOSECONDS.sleep(rest.isEmpty() ? 0 : Math.min(took, MAX_ROSTER_PAUSE.toNanos()));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw Rosters.leaving(e);
@@ -177,13 +203,13 @@ public record WorkerPager(Rosters rosters, RetryingClient client, SortKeys<?> so
     /** The rosters which may have more of the needed workers than they were asked for. */
     private Set<Integer> incomplete(Map<Integer, Slice> slices, WorkerSearch query, long needed) {
         Optional<WorkerSnapshot> last = sorted(slices, query).skip(needed - 1).findFirst();
+        Comparator<WorkerSnapshot> order = order(query);
         return slices.entrySet().stream()
                 .filter(entry -> {
                     List<WorkerSnapshot> workers = entry.getValue().workers();
                     boolean hasMore = workers.size() < entry.getValue().available();
                     return hasMore
-                            && (last.isEmpty()
-                                    || order(query).compare(workers.get(workers.size() - 1), last.get()) < 0);
+                            && (last.isEmpty() || order.compare(workers.get(workers.size() - 1), last.get()) < 0);
                 })
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());

@@ -15,13 +15,13 @@ final class RosterSearch {
     /** Samples use every tenth slot: sorting all would delay due turns by 20 ms in a roster of 20,000 workers. */
     private static final int SAMPLED = 10;
 
-    private record Found(long rank, String name, int slot) {}
+    private record Found(long rank, FieldValue value, String name, int slot) {}
 
     private final WorkerColumns workers;
     private final WorkerSearch query;
     private final IntToLongFunction ranks;
     private final @Nullable Found after;
-    private final Comparator<Found> order = (a, b) -> compare(a.slot(), b);
+    private final Comparator<Found> order = this::compare;
     private int matching;
     private int skipped;
 
@@ -30,8 +30,13 @@ final class RosterSearch {
         this.query = query;
         this.ranks = query.order().ranks(workers);
         WorkerSnapshot last = query.after();
-        this.after =
-                last == null ? null : new Found(query.order().rank(workers.keys, last), last.name(), NameIndex.ABSENT);
+        this.after = last == null
+                ? null
+                : new Found(
+                        query.order().rank(workers.keys, last),
+                        query.order().value(last::state),
+                        last.name(),
+                        NameIndex.ABSENT);
     }
 
     /** The first workers in the order of the query. Uses memory for {@code limit} of them only. */
@@ -40,7 +45,7 @@ final class RosterSearch {
         selected(1).forEach(slot -> {
             if (first.size() < limit) {
                 first.add(found(slot));
-            } else if (limit > 0 && compare(slot, first.element()) < 0) {
+            } else if (limit > 0 && compare(found(slot), first.element()) < 0) {
                 first.remove();
                 first.add(found(slot));
             }
@@ -74,7 +79,7 @@ final class RosterSearch {
                 return false;
             }
             matching++;
-            if (after != null && compare(slot, after) <= 0) {
+            if (after != null && compare(found(slot), after) <= 0) {
                 skipped++;
                 return false;
             }
@@ -83,14 +88,18 @@ final class RosterSearch {
     }
 
     private Found found(int slot) {
-        return new Found(ranks.applyAsLong(slot), workers.name[slot], slot);
+        FieldValue value = query.order().value(() -> workers.state(slot));
+        return new Found(ranks.applyAsLong(slot), value, workers.name[slot], slot);
     }
 
-    /** Compares the worker of a slot with another one, in the order of the query. */
-    private int compare(int slot, Found other) {
-        int ascending = Long.compare(ranks.applyAsLong(slot), other.rank());
+    /** Compares two workers in the order of the query. */
+    private int compare(Found one, Found other) {
+        int ascending = Long.compare(one.rank(), other.rank());
+        if (ascending == 0 && query.order().inState() != null) {
+            ascending = one.value().compareTo(other.value());
+        }
         if (ascending == 0) {
-            ascending = WorkerOrder.BY_NAME.compare(workers.name[slot], other.name());
+            ascending = WorkerOrder.BY_NAME.compare(one.name(), other.name());
         }
         return query.descending() ? -ascending : ascending;
     }

@@ -89,6 +89,13 @@ public record WorkerName(String value) {
     }
 
     /**
+     * The normal form of a part of a name. It keeps a blank at its start or end, where the rest of the name may follow.
+     */
+    public static String normalizePart(String part) {
+        return BLANKS.matcher(Normalizer.normalize(part, Normalizer.Form.NFC)).replaceAll(" ");
+    }
+
+    /**
      * Whether a name has only visible ASCII characters, and single spaces between them. Such a name needs no regular
      * expression.
      */

@@ -1,18 +1,39 @@
 package dev.dispatch.grid.roster;
 
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntToLongFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** A sort order of workers: by a field, then by name. */
-public record WorkerOrder(String field) {
+/**
+ * A sort order of workers: by a field, then by name.
+ *
+ * @param inState null unless the field is one of the state
+ */
+public record WorkerOrder(String field, @Nullable StateField inState) {
     public static final WorkerOrder NAME = new WorkerOrder("name");
     public static final WorkerOrder CENTER = new WorkerOrder("center");
     private static final String TURNS = "turns";
     private static final String NEXT_TURN = "nextTurnAt";
+    private static final String ENLISTED = "enlistedAt";
+    private static final String STATE = "state";
+
+    public static final WorkerOrder NEXT_TURN_AT = new WorkerOrder(NEXT_TURN);
+    public static final WorkerOrder ENLISTED_AT = new WorkerOrder(ENLISTED);
     public static final Comparator<String> BY_NAME =
             String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder());
+
+    public WorkerOrder(String field) {
+        this(field, null);
+    }
+
+    public static WorkerOrder of(StateField field) {
+        return new WorkerOrder(STATE, field);
+    }
 
     /** The fields by which workers with these keys can be sorted. */
     public static List<String> fields(SortKeys<?> keys) {
@@ -23,28 +44,37 @@ public record WorkerOrder(String field) {
     /** The key of each slot. It ignores the member, which is the same for all workers of a roster. */
     IntToLongFunction ranks(WorkerColumns workers) {
         return switch (field) {
-            case "name", "center" -> slot -> 0;
+            case "name", "center", STATE -> slot -> 0;
             case TURNS -> slot -> workers.turns[slot];
             case NEXT_TURN -> slot -> workers.nextTurnAt[slot];
+            case ENLISTED -> slot -> workers.enlistedAt[slot];
             default -> workers.sortValues(field);
         };
     }
 
     long rank(SortKeys<?> keys, WorkerSnapshot worker) {
         return switch (field) {
-            case "name", "center" -> 0;
+            case "name", "center", STATE -> 0;
             case TURNS -> worker.turns();
             case NEXT_TURN -> worker.nextTurnAt();
+            case ENLISTED -> worker.enlistedAt();
             default -> keys.number(field, worker.state());
         };
     }
 
+    /** What decides between workers of the same rank. */
+    FieldValue value(Supplier<Record> state) {
+        return inState == null ? FieldValue.NULL : inState.valueIn(state.get());
+    }
+
     /**
-     * Compares workers of any rosters. For {@link #CENTER} it compares names only: a snapshot does not say where the
-     * worker lives.
+     * Compares workers of any rosters, and is not thread-safe. For {@link #CENTER} it compares names only: a snapshot
+     * does not say where the worker lives.
      */
     public Comparator<WorkerSnapshot> comparator(SortKeys<?> keys) {
+        Map<WorkerSnapshot, FieldValue> parsed = new IdentityHashMap<>();
         return Comparator.<WorkerSnapshot>comparingLong(worker -> rank(keys, worker))
+                .thenComparing(worker -> parsed.computeIfAbsent(worker, first -> value(worker::state)))
                 .thenComparing(WorkerSnapshot::name, BY_NAME);
     }
 }

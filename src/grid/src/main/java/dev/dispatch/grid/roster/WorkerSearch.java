@@ -1,5 +1,6 @@
 package dev.dispatch.grid.roster;
 
+import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +21,24 @@ public record WorkerSearch(
     private static final char LAST_ASCII = 0x7f;
 
     /**
-     * Selects the workers of an application that are in a condition at some time, and have a text in their state.
+     * Selects the workers of an application by their condition at some time, and by their state.
      *
      * @param cause of a {@code FailureGroup} of the failing ones; 0 for all
      * @param state part of the JSON of the state; empty for all
+     * @param fields must all match
      */
-    public record Filter(Condition condition, long cause, long now, String state) {
+    public record Filter(
+            Condition condition,
+            long cause,
+            long now,
+            String state,
+            List<StateField.Match> fields,
+            long enlistedBefore) {
+
+        public Filter(Condition condition, long cause, long now, String state) {
+            this(condition, cause, now, state, List.of(), Long.MAX_VALUE);
+        }
+
         public enum Condition {
             ANY,
             FAILING,
@@ -41,12 +54,17 @@ public record WorkerSearch(
 
         /** Whether this filter reads the states, which takes too long to ask all rosters at once. */
         public boolean readsStates() {
-            return !state.isEmpty();
+            return !state.isEmpty() || !fields.isEmpty();
         }
     }
 
     public WorkerSearch(String search, WorkerOrder order, boolean descending, @Nullable WorkerSnapshot after) {
         this(search, order, descending, after, null);
+    }
+
+    /** Whether the filter or the order reads the states. */
+    public boolean readsStates() {
+        return order.inState() != null || (filter != null && filter.readsStates());
     }
 
     IntPredicate matcher(WorkerColumns workers) {

@@ -76,8 +76,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
             ReplyWaiter replies,
             @Nullable OutboxWriter outbox,
             CallerLimit callers,
-            WatchPoller poller,
-            WorkerPager pager) {}
+            WatchPoller poller) {}
 
     private final WorkerKind<S> kind;
     private final KindWorkers<S> workers;
@@ -126,8 +125,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
                         context.gates(),
                         store.flatMap(WorkerStore::borrowedPool).orElse(null),
                         needsStore),
-                new WatchPoller(kind.name(), workers.watches, client),
-                new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS));
+                new WatchPoller(kind.name(), workers.watches, client));
     }
 
     /** Refuses all further calls with this message, and closes the watches. */
@@ -300,7 +298,11 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
     /** Returns a page of the living workers. {@code filter} is null for all workers. */
     public SnapshotPage page(PageRequest request, WorkerSearch.@Nullable Filter filter) {
         WorkerSearch query = new WorkerSearch(request.search(), request.order(), request.descending(), null, filter);
-        return opened().pager().page(query, request.page(), request.size());
+        return pager().page(query, request.page(), request.size());
+    }
+
+    public WorkerPager pager() {
+        return workers.queries.pager;
     }
 
     /** The latest ended worker of a name that no living worker has. */

@@ -18,7 +18,9 @@ import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.engine.turn.pool.CallerLimit;
+import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.registry.SnapshotPage;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.Tombstone;
 import dev.dispatch.grid.roster.WorkerSelection;
@@ -32,6 +34,8 @@ import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.WorkerPage;
+import dev.dispatch.worker.WorkerQuery;
 import dev.dispatch.worker.WorkerWatch;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -86,6 +90,7 @@ public class KindWorkers<S> implements Workers<S> {
     final WorkerEncoder<S> encoder;
     final StateUpdater<S> updater;
     final KindOnCommit<S> onCommit;
+    final KindQueries queries;
 
     private final WorkerKind<S> kind;
     private final RollbackCheck rollbacks;
@@ -98,6 +103,7 @@ public class KindWorkers<S> implements Workers<S> {
         this.clock = clock;
         this.encoder = new WorkerEncoder<>(kind);
         this.updater = new StateUpdater<>(encoder, rosters, clock);
+        this.queries = new KindQueries(rosters, clock);
         this.onCommit = new KindOnCommit<>(this);
         this.watches = new Watches(kind.name(), rosters, rosters::pollWatches);
         this.rollbacks = new RollbackCheck(kind.name());
@@ -392,6 +398,12 @@ public class KindWorkers<S> implements Workers<S> {
         return rosters.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0;
     }
 
+    @Override
+    public long terminateAll(WorkerQuery query) {
+        rollbacks.requireNoTransaction("terminateAll", "terminate");
+        return queries.terminate(query);
+    }
+
     private boolean control(String name, CommandHandler.Control control) {
         return rosters.change(
                         named(name),
@@ -433,23 +445,37 @@ public class KindWorkers<S> implements Workers<S> {
     }
 
     @Override
+    public WorkerPage<S> page(WorkerQuery query, int number, int size) {
+        SnapshotPage page = queries.page(query, number, size);
+        return new WorkerPage<>(
+                page.content().stream().map(this::statusOf).toList(), number, size, page.totalElements());
+    }
+
+    @Override
+    public long count(WorkerQuery query) {
+        return queries.count(query);
+    }
+
+    @Override
     public WorkerWatch watch(String name, Consumer<? super Optional<Status<S>>> listener) {
         Objects.requireNonNull(listener, "The listener is null");
         return watches.add(encoder.checkLookup(name), this::status, listener);
     }
 
     private Optional<Status<S>> status(@Nullable WorkerSnapshot found) {
-        return Optional.ofNullable(found).map(rosters::locate).map(located -> {
-            WorkerSnapshot worker = located.worker();
-            WorkerEntry entry = WorkerEntry.of(worker);
-            return new Status<>(
-                    worker.name(),
-                    kind.read(worker).state(),
-                    located.instance(),
-                    worker.nextTurnAt() == Roster.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
-                    entry.paused(),
-                    Watches.lastFailure(entry));
-        });
+        return Optional.ofNullable(found).map(rosters::locate).map(this::statusOf);
+    }
+
+    private Status<S> statusOf(LocatedWorker located) {
+        WorkerSnapshot worker = located.worker();
+        WorkerEntry entry = WorkerEntry.of(worker);
+        return new Status<>(
+                worker.name(),
+                kind.read(worker).state(),
+                located.instance(),
+                worker.nextTurnAt() == Roster.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
+                entry.paused(),
+                Watches.lastFailure(entry));
     }
 
     @Override

@@ -5,10 +5,6 @@ import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.grid.registry.PageRequest;
-import dev.dispatch.grid.registry.RosterClient;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.registry.WorkerPager;
-import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.grid.roster.WorkerSearch;
 import dev.dispatch.grid.roster.WorkerSelection;
@@ -58,14 +54,6 @@ record ActionsController(KindLookup kinds) {
             int workers,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) int skippedPaused) {}
 
-    /** Asks a roster for the names of the selected workers. */
-    record FindSelectedNames(WorkerSelection selection) implements RosterQuery<RosterQuery.Names> {
-        @Override
-        public Names run(Roster roster) {
-            return new Names(roster.selectedNames(selection));
-        }
-    }
-
     ServerResponse terminate(ServerRequest request) {
         KindClient<?> kind = kinds.of(request);
         String name = Objects.requireNonNull(KindLookup.withName(request).get("name"));
@@ -109,17 +97,13 @@ record ActionsController(KindLookup kinds) {
         return new Outcome(changed, Math.max(0, Math.min(paused, selected - changed)));
     }
 
-    /** Selects the workers that match now by name. Keeps the filter, to spare a worker that stops matching. */
     private static WorkerSelection presentMatches(KindClient<?> kind, WorkerSelection selection, int atMost) {
-        RosterClient rosters = kind.rosters();
-        List<String> names =
-                WorkerPager.queryWithPauses(rosters, rosters.keys(), new FindSelectedNames(selection)).values().stream()
-                        .flatMap(found -> found.names().stream())
-                        .toList();
-        if (names.size() > atMost) {
-            throw new ResponseStatusException(HttpStatus.CONFLICT, names.size() + " match by now. Nothing was changed");
+        WorkerSelection matches = kind.pager().presentMatches(selection);
+        if (matches.names().size() > atMost) {
+            throw new ResponseStatusException(
+                    HttpStatus.CONFLICT, matches.names().size() + " match by now. Nothing was changed");
         }
-        return new WorkerSelection(names, null, selection.enlistedUntil(), selection.filter());
+        return matches;
     }
 
     /**

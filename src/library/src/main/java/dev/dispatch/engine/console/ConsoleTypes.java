@@ -12,7 +12,6 @@ public final class ConsoleTypes {
 
     public static List<CompactType<?>> all() {
         return List.of(
-                recordType("dispatch.find-selected-names", ActionsController.FindSelectedNames.class),
                 recordType("dispatch.message-selection", MessageSelection.class),
                 recordType("dispatch.retry-messages", MailCommand.Retry.class),
                 recordType("dispatch.discard-messages", MailCommand.Discard.class),

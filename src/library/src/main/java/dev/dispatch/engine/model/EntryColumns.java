@@ -12,6 +12,7 @@ import dev.dispatch.engine.model.memory.TextPattern;
 import dev.dispatch.engine.model.value.Cutoff;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.StateField;
 import dev.dispatch.grid.roster.WorkerColumns;
 import dev.dispatch.grid.roster.WorkerSearch;
 import java.util.BitSet;
@@ -129,12 +130,15 @@ final class EntryColumns extends WorkerColumns {
 
     @Override
     protected IntPredicate matcher(WorkerSearch.Filter filter) {
-        IntPredicate inCondition = slot -> isInCondition(slot, filter);
-        if (!filter.readsStates()) {
-            return inCondition;
+        IntPredicate matcher = slot -> enlistedAt[slot] < filter.enlistedBefore() && isInCondition(slot, filter);
+        if (!filter.state().isEmpty()) {
+            TextPattern text = new TextPattern(filter.state());
+            matcher = matcher.and(slot -> text.occursIn(entry(slot).state()));
         }
-        TextPattern text = new TextPattern(filter.state());
-        return inCondition.and(slot -> text.occursIn(entry(slot).state()));
+        for (StateField.Match match : filter.fields()) {
+            matcher = matcher.and(slot -> match.test(entry(slot)));
+        }
+        return matcher;
     }
 
     private boolean isInCondition(int slot, WorkerSearch.Filter filter) {

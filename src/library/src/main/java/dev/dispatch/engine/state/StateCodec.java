@@ -70,6 +70,7 @@ public final class StateCodec<S> {
     private final SingletonSupplier<ObjectWriter> applicationWriter;
     private final SingletonSupplier<ObjectWriter> filteringWriter;
     private final ObjectReader reader;
+    private final ObjectMapper exact;
 
     /** Checks the names of every object, which is too slow for every read. */
     private final ObjectReader nameCheckingReader;
@@ -81,7 +82,7 @@ public final class StateCodec<S> {
 
     StateCodec(ObjectMapper mapper, JavaType type, boolean isMessage) {
         this.noun = isMessage ? "message" : "state";
-        ObjectMapper exact = ExactMapper.from(mapper, type, fields, new FieldNameInspector(false), !isMessage);
+        this.exact = ExactMapper.from(mapper, type, fields, new FieldNameInspector(false), !isMessage);
         this.type = type.getRawClass();
         this.fingerprint = SingletonSupplier.of(() -> TypeFingerprint.of(mapper.deserializationConfig(), type));
         this.comparison = new RoundTripCheck(fields, exact);
@@ -101,6 +102,15 @@ public final class StateCodec<S> {
     /** A text that differs between two versions of the application if their states have different fields. */
     public String fingerprint() {
         return fingerprint.obtain();
+    }
+
+    /** The mapper that writes the stored JSON. */
+    public ObjectMapper mapper() {
+        return exact;
+    }
+
+    public JavaType javaType() {
+        return reader.getValueType();
     }
 
     public OtherVersions otherVersions() {

@@ -95,7 +95,7 @@ public class HeroRegistry {
             ApplicationEventPublisher events) {
         this.rosters = rosters;
         this.client = client;
-        this.pager = new WorkerPager(rosters, client, Superhero.SORT_KEYS);
+        this.pager = new WorkerPager(client, Superhero.SORT_KEYS);
         this.capacity = capacity;
         this.rules = rules;
         this.clock = clusterClock;

@@ -3,7 +3,6 @@ package dev.dispatch.center.superhero.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hazelcast.config.Config;
-import com.hazelcast.config.JavaSerializationFilterConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.internal.serialization.InternalSerializationService;
@@ -26,6 +25,7 @@ import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.grid.roster.RosterSnapshot;
+import dev.dispatch.grid.roster.StateField;
 import dev.dispatch.grid.roster.Tombstone;
 import dev.dispatch.grid.roster.WorkerLookupResult;
 import dev.dispatch.grid.roster.WorkerSearch;
@@ -83,6 +83,8 @@ class GoldenFileTests extends SharedClusterTest {
 
     private static final Map<Class<?>, Class<?>> IMPLEMENTATIONS =
             Map.of(RosterCommand.class, TakeTurns.class, Record.class, Superhero.class);
+
+    private static final Set<Class<?>> ONLY_IN_APPLICATIONS = Set.of(WorkerSearch.Filter.class, StateField.class);
 
     private InternalSerializationService serialization;
 
@@ -182,13 +184,9 @@ class GoldenFileTests extends SharedClusterTest {
                         line -> new HeapData(Base64.getDecoder().decode(line[1]))));
     }
 
-    /** The types of a center, and the filter by reflection. A sample fills each field, but a center sends no filter. */
     private static InternalSerializationService serialization(HazelcastInstance member) {
         Config config = new Config();
         CompactType.register(config, List.copyOf(types(member).values()));
-        var onlyInSamples = new JavaSerializationFilterConfig();
-        onlyInSamples.getWhitelist().addClasses(WorkerSearch.Filter.class.getName());
-        config.getSerializationConfig().getCompactSerializationConfig().setZeroConfigFilter(onlyInSamples);
         return MemberSerialization.service(config);
     }
 
@@ -234,7 +232,9 @@ class GoldenFileTests extends SharedClusterTest {
             return array;
         }
         Object[] values = Arrays.stream(raw.getRecordComponents())
-                .map(component -> sample(component.getGenericType(), component.getName()))
+                .map(component -> ONLY_IN_APPLICATIONS.contains(component.getType())
+                        ? null
+                        : sample(component.getGenericType(), component.getName()))
                 .toArray();
         return BeanUtils.instantiateClass(BeanUtils.getResolvableConstructor(raw), values);
     }

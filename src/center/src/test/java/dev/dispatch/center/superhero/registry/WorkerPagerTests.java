@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.patrol.SharedClusterTest;
 import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.registry.SnapshotPage;
 import dev.dispatch.grid.registry.WorkerPager;
 import dev.dispatch.grid.roster.WorkerOrder;
@@ -30,11 +29,8 @@ class WorkerPagerTests extends SharedClusterTest {
 
     @Test
     void pagesEqualThoseOfAFullSort() {
-        WorkerPager pager = new WorkerPager(
-                gotham.bean(Rosters.class),
-                gotham.bean(HeroRosterClient.class),
-                Superhero.SORT_KEYS,
-                new Semaphore(HEROES));
+        WorkerPager pager =
+                new WorkerPager(gotham.bean(HeroRosterClient.class), Superhero.SORT_KEYS, new Semaphore(HEROES));
         gotham.registry().enlist(HEROES);
         for (int turn = 0; turn < 3; turn++) {
             cluster.pass(Duration.ofSeconds(4));
@@ -66,8 +62,7 @@ class WorkerPagerTests extends SharedClusterTest {
 
     @Test
     void deepPagesAreRefusedWhileOthersAreSearched() {
-        WorkerPager pager = new WorkerPager(
-                gotham.bean(Rosters.class), gotham.bean(HeroRosterClient.class), Superhero.SORT_KEYS, new Semaphore(0));
+        WorkerPager pager = new WorkerPager(gotham.bean(HeroRosterClient.class), Superhero.SORT_KEYS, new Semaphore(0));
         WorkerSearch query = new WorkerSearch("", WorkerOrder.NAME, false, null);
 
         assertThat(pager.page(query, 19, SIZE).totalElements()).isZero();

@@ -37,8 +37,10 @@ import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.member.CompactType;
 import dev.dispatch.grid.registry.ProtocolTypes;
 import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.FieldValue;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.StateField;
 import dev.dispatch.grid.roster.WorkerSearch;
 import java.util.List;
 import java.util.Objects;
@@ -133,6 +135,11 @@ public final class WorkerProtocol {
                         in -> Objects.requireNonNull(History.read(in.readString("lines"))),
                         (out, history) -> out.writeString("lines", History.write(history))),
                 recordType("dispatch.filter", WorkerSearch.Filter.class),
+                recordType("dispatch.json-field", JsonField.class),
+                recordType("dispatch.field-names", JsonField.Names.class),
+                recordType("dispatch.field-value", FieldValue.class),
+                recordType("dispatch.field-match", StateField.Match.class),
+                recordType("dispatch.find-selected-names", RosterQuery.FindSelectedNames.class),
                 recordType("dispatch.find-overview", WorkerCommand.FindOverview.class),
                 recordType("dispatch.roster-overview", RosterOverview.class),
                 recordType("dispatch.failure-group", FailureGroup.class),

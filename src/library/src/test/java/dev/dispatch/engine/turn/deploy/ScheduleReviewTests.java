@@ -341,6 +341,18 @@ class ScheduleReviewTests {
         assertThat(nextTurn()).isEqualTo(START.plusSeconds(8));
     }
 
+    /** A released version gave no further turn if a turn had moved the time to an earlier one. */
+    @Test
+    void upgradeWakesNoWorkerWhoseTimeIsBeforeItsLastTurn() {
+        Instant earlier = START.minus(ofHours(1));
+        restore("Ada", "0", START.toEpochMilli(), Deadline.planned(Roster.NEVER, earlier.toEpochMilli() << 3 | 3));
+
+        deploy(Schedule.at(earlier));
+        workers.pass(ofDays(1));
+
+        assertThat(turns).isEmpty();
+    }
+
     @Test
     void unreadableStateIsNamedAndHindersNoOther(CapturedOutput log) {
         restore("Aaron", "\"text\"", WorkerEntry.NO_TURN, START.plus(ofDays(1)));
