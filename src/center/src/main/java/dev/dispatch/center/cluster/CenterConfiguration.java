@@ -51,7 +51,8 @@ public class CenterConfiguration {
                     config,
                     List.of(
                             recordType("dispatch.takeover", Takeover.class),
-                            recordType("dispatch.center-status", Center.class)));
+                            recordType("dispatch.center-status", Center.class),
+                            ShutdownTask.TYPE));
         };
     }
 

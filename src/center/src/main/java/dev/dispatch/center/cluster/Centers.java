@@ -1,5 +1,7 @@
 package dev.dispatch.center.cluster;
 
+import com.hazelcast.cluster.Member;
+import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.NameClaims;
@@ -39,6 +41,7 @@ public class Centers {
      */
     public record Place(Center center, boolean vacant) {}
 
+    private final HazelcastInstance hazelcast;
     private final Instances instances;
     private final LocalCenter self;
     private final NameClaims claims;
@@ -48,11 +51,13 @@ public class Centers {
     private volatile Map<String, Claim> latestClaims = Map.of();
 
     Centers(
+            HazelcastInstance hazelcast,
             Instances instances,
             LocalCenter self,
             NameClaims claims,
             InstantSource clusterClock,
             TaskFailures failures) {
+        this.hazelcast = hazelcast;
         this.instances = instances;
         this.self = self;
         this.claims = claims;
@@ -60,7 +65,7 @@ public class Centers {
         this.claimsQuery = new BackgroundQuery<>("city-claims", Duration.ofMillis(500), failures);
     }
 
-    /** For counting, draining and stopping centers. */
+    /** For counting and draining centers. */
     public Instances instances() {
         return instances;
     }
@@ -76,6 +81,16 @@ public class Centers {
 
     public Optional<Center> find(UUID id) {
         return instances.find(id).map(Center.class::cast);
+    }
+
+    /** Tells a center, this one or another, to shut down gracefully, and does not wait. False if there is none. */
+    public boolean shutDown(UUID id) {
+        Optional<Member> chosen = hazelcast.getCluster().getMembers().stream()
+                .filter(member -> member.getUuid().equals(id) && find(id).isPresent())
+                .findAny();
+        chosen.ifPresent(
+                member -> hazelcast.getExecutorService("shutdown").executeOnMember(new ShutdownTask(), member));
+        return chosen.isPresent();
     }
 
     private Stream<Center> known() {

@@ -1,11 +1,11 @@
 package dev.dispatch.center.operations;
 
 import dev.dispatch.center.cluster.LocalCenter;
+import dev.dispatch.center.cluster.ShutdownRequested;
 import dev.dispatch.center.cluster.Takeover;
 import dev.dispatch.center.settings.CountFormat;
 import dev.dispatch.grid.cluster.InstanceEvent.Left;
 import dev.dispatch.grid.cluster.InstanceEvent.Lost;
-import dev.dispatch.grid.cluster.InstanceEvent.ShutdownRequested;
 import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.grid.settings.ProcessShutdown;
 import dev.dispatch.grid.time.Loop;

@@ -44,7 +44,7 @@ record CentersEndpoint(Centers centers) {
     /** Starts a graceful shutdown and does not wait for it. */
     @DeleteOperation
     WebEndpointResponse<Void> shutDown(@Selector UUID id) {
-        HttpStatus status = centers.instances().control().shutDown(id) ? HttpStatus.ACCEPTED : HttpStatus.NOT_FOUND;
+        HttpStatus status = centers.shutDown(id) ? HttpStatus.ACCEPTED : HttpStatus.NOT_FOUND;
         return new WebEndpointResponse<>(status.value());
     }
 }

@@ -1,7 +1,7 @@
 package dev.dispatch.center.operations;
 
+import dev.dispatch.center.cluster.ShutdownRequested;
 import dev.dispatch.center.settings.CenterProperties;
-import dev.dispatch.grid.cluster.InstanceEvent;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.settings.ProcessShutdown;
 import dev.dispatch.grid.settings.StartRefusedException;
@@ -42,7 +42,7 @@ class GracefulExit {
      * {@code preStop}.
      */
     @EventListener
-    void on(InstanceEvent.ShutdownRequested event) {
+    void on(ShutdownRequested event) {
         if (isRequested.getAndSet(true)) {
             return;
         }

@@ -1,6 +1,6 @@
 package dev.dispatch.center.operations;
 
-import dev.dispatch.grid.cluster.InstanceEvent;
+import dev.dispatch.center.cluster.ShutdownRequested;
 import java.util.Map;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.context.ShutdownEndpoint;
@@ -20,7 +20,7 @@ record ShutdownEndpointExtension(ApplicationEventPublisher events) {
     /** Gives the same answer as Spring's operation. */
     @WriteOperation
     Map<String, String> shutdown() {
-        events.publishEvent(new InstanceEvent.ShutdownRequested());
+        events.publishEvent(new ShutdownRequested());
         return Map.of("message", "Shutting down, bye...");
     }
 }

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.cluster.Member;
-import com.hazelcast.spring.context.SpringAware;
 import dev.dispatch.center.superhero.patrol.SharedClusterTest;
 import dev.dispatch.center.superhero.patrol.TestCenter;
 import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.InstanceEvent;
 import dev.dispatch.grid.roster.Placement;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.testing.Slow;
@@ -17,9 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.springframework.beans.factory.annotation.Autowired;
 
 @Slow
 class CentersTests extends SharedClusterTest {
@@ -36,7 +32,7 @@ class CentersTests extends SharedClusterTest {
             assertThat(all).filteredOn(Center::self).extracting(Center::city).containsExactly(center.city());
             assertThat(all).extracting(Center::startedAt).allMatch(Instant.ofEpochMilli(cluster.now())::isAfter);
         });
-        assertThat(centers().instances().control().shutDown(UUID.randomUUID())).isFalse();
+        assertThat(centers().shutDown(UUID.randomUUID())).isFalse();
     }
 
     @Test
@@ -125,15 +121,11 @@ class CentersTests extends SharedClusterTest {
     @Test
     void onlyTheChosenCenterIsToldToShutDown() {
         List<TestCenter> centers = cluster.centers();
-        List<List<InstanceEvent.ShutdownRequested>> requests = centers.stream()
-                .map(center -> center.events(InstanceEvent.ShutdownRequested.class))
+        List<List<ShutdownRequested>> requests = centers.stream()
+                .map(center -> center.events(ShutdownRequested.class))
                 .toList();
 
-        assertThat(centers()
-                        .instances()
-                        .control()
-                        .shutDown(centers.get(1).centers().self().id()))
-                .isTrue();
+        assertThat(centers().shutDown(centers.get(1).centers().self().id())).isTrue();
 
         await().untilAsserted(() -> assertThat(requests).extracting(List::size).containsExactly(0, 1, 0));
     }
@@ -147,26 +139,6 @@ class CentersTests extends SharedClusterTest {
         cluster.clear();
         assertThat(cluster.centers().stream().map(CentersTests::reserve)).containsExactly(true, true, false);
         assertThat(reserve(cluster.centers().get(0))).as("again").isTrue();
-    }
-
-    @Test
-    void springAwareObjectGetsTheBeansOfItsCenter() {
-        var task = new SpringAwareTask();
-
-        var unused = gotham.hazelcast().getConfig().getManagedContext().initialize(task);
-
-        assertThat(task.center).isSameAs(centers().self());
-    }
-
-    @SpringAware
-    static class SpringAwareTask {
-        @Nullable
-        LocalCenter center;
-
-        @Autowired
-        void setCenter(LocalCenter center) {
-            this.center = center;
-        }
     }
 
     private Centers centers() {

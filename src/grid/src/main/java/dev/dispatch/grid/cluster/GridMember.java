@@ -94,7 +94,6 @@ public final class GridMember implements AutoCloseable {
                 List.of(
                         recordType("dispatch.claim", NameClaims.Claim.class),
                         recordType("dispatch.instance-status", Instance.Plain.class),
-                        recordType("dispatch.shutdown-requested", InstanceEvent.ShutdownRequested.class),
                         recordType("dispatch.drain-requested", InstanceEvent.DrainRequested.class),
                         PeerMessage.TYPE));
     }

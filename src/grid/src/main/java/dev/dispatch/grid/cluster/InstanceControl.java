@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Asks instances to drain, to resume or to shut down, and makes sure that enough of them stay active. Thread-safe. */
+/** Asks instances to drain or to resume, and makes sure that enough of them stay active. Thread-safe. */
 public final class InstanceControl {
 
     /** The name of the Hazelcast map with the ids of the members that are about to shut down or to drain. */
@@ -53,14 +53,11 @@ public final class InstanceControl {
         if (!drained && instance.state() == Instance.State.ACTIVE) {
             release(instance.id()); // it may never begin the drain that was just requested
         }
-        send(instance.id(), new InstanceEvent.DrainRequested(drained));
-    }
-
-    /**
-     * Asks an instance, this one or another, to shut down gracefully, without waiting. Returns false if there is none.
-     */
-    public boolean shutDown(UUID id) {
-        return send(id, new InstanceEvent.ShutdownRequested());
+        List<Member> chosen = instances
+                .members()
+                .filter(each -> each.getUuid().equals(instance.id()))
+                .toList();
+        announcements.publishAt(chosen, new InstanceEvent.DrainRequested(drained));
     }
 
     /**
@@ -104,13 +101,6 @@ public final class InstanceControl {
     /** Ends the reservation of an instance that stays active. */
     void release(UUID id) {
         NameClaims.RETRY.invoke(() -> hazelcast.getMap(SHUTDOWNS).delete(id));
-    }
-
-    private boolean send(UUID id, InstanceEvent request) {
-        List<Member> member =
-                instances.members().filter(each -> each.getUuid().equals(id)).toList();
-        announcements.publishAt(member, request);
-        return !member.isEmpty();
     }
 
     private Stream<Instance> active() {

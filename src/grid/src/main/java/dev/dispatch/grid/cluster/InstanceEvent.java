@@ -22,7 +22,4 @@ public sealed interface InstanceEvent {
 
     /** A user has told an instance to drain, or else to resume. Published on that instance. */
     record DrainRequested(boolean drain) implements InstanceEvent {}
-
-    /** A user has told an instance to shut down. Published on that instance. */
-    record ShutdownRequested() implements InstanceEvent {}
 }

@@ -113,10 +113,10 @@ record FormController(
             // first, while this center knows the others
             Object answer = leave(accepted);
             audit.add(Action.CENTER_SHUT_DOWN, center.city());
-            centers.instances().control().shutDown(id);
+            centers.shutDown(id);
             return answer;
         }
-        if (!centers.instances().control().shutDown(id)) {
+        if (!centers.shutDown(id)) {
             return redirect(new FlashMessage(FormResult.NO_SUCH_CENTER, center.city()));
         }
         audit.add(Action.CENTER_SHUT_DOWN, center.city());

@@ -82,9 +82,7 @@ record ClusterApiController(
     @DeleteMapping(path = "/centers/{id}", produces = MediaType.ALL_VALUE)
     @ResponseStatus(HttpStatus.ACCEPTED)
     void shutDown(@PathVariable UUID id) {
-        Center center = centers.find(id)
-                .filter(found -> centers.instances().control().shutDown(id))
-                .orElseThrow(() -> noCenter(id));
+        Center center = centers.find(id).filter(found -> centers.shutDown(id)).orElseThrow(() -> noCenter(id));
         audit.add(Action.CENTER_SHUT_DOWN, center.city());
     }
 
