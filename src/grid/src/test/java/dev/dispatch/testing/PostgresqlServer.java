@@ -89,26 +89,6 @@ public final class PostgresqlServer implements DatabaseServer {
     }
 
     /**
-     * Starts another server, which accepts only TLS, with a self-signed certificate. Clients must show the same one,
-     * except in the database {@code postgres}.
-     */
-    public static PostgresqlServer withTls(Path certificate, Path key) throws IOException {
-        PostgresqlServer server = separate();
-        server.stop();
-        // A copy of this file has the owner and the permissions that the server demands of its key
-        server.run(List.of("cp", "-p", server.data + "/PG_VERSION", server.data + "/server.key"));
-        Files.write(server.data.resolve("server.key"), Files.readAllBytes(key));
-        Files.write(server.data.resolve("server.crt"), Files.readAllBytes(certificate));
-        Files.writeString(server.data.resolve("postgresql.auto.conf"), "ssl = on\nssl_ca_file = 'server.crt'\n");
-        Files.writeString(server.data.resolve("pg_hba.conf"), """
-                hostssl postgres all 127.0.0.1/32 scram-sha-256
-                hostssl all all 127.0.0.1/32 scram-sha-256 clientcert=verify-ca
-                """);
-        server.start();
-        return server;
-    }
-
-    /**
      * Starts another server, on the usual port of all addresses of a network namespace.
      *
      * @param launcher the words that run a command in that namespace

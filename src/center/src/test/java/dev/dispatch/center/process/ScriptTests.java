@@ -43,8 +43,7 @@ class ScriptTests {
                 ".ci/install",
                 ".ci/nightly",
                 ".ci/report",
-                ".ci/run",
-                ".ci/production"
+                ".ci/run"
             })
     void scriptWorksByLinksAndWithCdpath(String script) throws IOException {
         Path programs = Files.createDirectories(folder.resolve("my programs/bin"));
