@@ -259,6 +259,7 @@ public final class Engine implements AopInfrastructureBean {
                 var service =
                         new MembershipService(store.get().instanceTable(), properties, exclusiveKinds, failures.get());
                 membership = Optional.of(service);
+                service.reportAnswersTo(store.get().status()::onHeartbeat);
                 store.get().checkRoutes(service.process(), service::lastHeartbeat);
             }
         } catch (RuntimeException e) {

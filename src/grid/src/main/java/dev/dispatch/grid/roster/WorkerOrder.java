@@ -3,7 +3,6 @@ package dev.dispatch.grid.roster;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -72,7 +71,7 @@ public record WorkerOrder(String field, @Nullable StateField inState) {
      * does not say where the worker lives.
      */
     public Comparator<WorkerSnapshot> comparator(SortKeys<?> keys) {
-        Map<WorkerSnapshot, FieldValue> parsed = new IdentityHashMap<>();
+        IdentityHashMap<WorkerSnapshot, FieldValue> parsed = new IdentityHashMap<>();
         return Comparator.<WorkerSnapshot>comparingLong(worker -> rank(keys, worker))
                 .thenComparing(worker -> parsed.computeIfAbsent(worker, first -> value(worker::state)))
                 .thenComparing(WorkerSnapshot::name, BY_NAME);

@@ -161,11 +161,7 @@ public class Database {
             }
             settings.apply();
             waits.endWait();
-            JdbcTemplate jdbc = new StoreJdbcTemplate(connection, sql -> names.qualify(dialect(), sql), waits);
-            if (!names.isLocated()) {
-                names.locate(this, jdbc);
-            }
-            T result = statements.apply(jdbc);
+            T result = use(connection, statements);
             waits.beginWait(); // restoring the settings can take a round trip
             return result;
         } catch (StoreException e) {
@@ -174,6 +170,19 @@ public class Database {
             throw translate(e);
         } finally {
             waits.endWait();
+        }
+    }
+
+    private <T> T use(Connection connection, Function<JdbcTemplate, T> statements) throws SQLException {
+        waits.use(connection);
+        try {
+            JdbcTemplate jdbc = new StoreJdbcTemplate(connection, sql -> names.qualify(dialect(), sql), waits);
+            if (!names.isLocated()) {
+                names.locate(this, jdbc);
+            }
+            return statements.apply(jdbc);
+        } finally {
+            waits.use(null);
         }
     }
 

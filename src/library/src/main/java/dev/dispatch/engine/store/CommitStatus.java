@@ -4,6 +4,7 @@ import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.grid.store.StoreStatus;
+import dev.dispatch.grid.time.Daemons;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -29,6 +30,11 @@ public final class CommitStatus extends StoreStatus {
     /** Says why the store of an application is away, and what that means for calls; null while it answers. */
     public @Nullable String outage() {
         return outages.outage();
+    }
+
+    /** A heartbeat has had an answer, as all have had since this {@code nanoTime}. Does not block. */
+    public void onHeartbeat(long answersSince) {
+        outages.abortStalledStatement(answersSince, abort -> Daemons.start("worker-store-abort", abort));
     }
 
     /** Says that rosters of this instance wait in the store until the heaps have room; null if none does. */

@@ -1,11 +1,15 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.store.tables.HeartbeatTimes;
 import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.grid.sql.session.WaitListener;
 import dev.dispatch.grid.store.StoreStatus;
 import dev.dispatch.grid.time.Watchdog;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +44,9 @@ final class OutageDetector implements WaitListener {
     /** Each silence of this length is logged, because it is more likely an outage than a blocking transaction. */
     private static final Duration LONG_SILENCE = Duration.ofSeconds(10);
 
+    /** After an outage, a statement has this long to end by itself. */
+    private static final Duration RECOVERY = Duration.ofMillis(750);
+
     private static final long NOT_WAITING = Long.MIN_VALUE;
     private static final Logger log = LoggerFactory.getLogger(OutageDetector.class);
 
@@ -48,6 +55,10 @@ final class OutageDetector implements WaitListener {
     private final String silenceMessage;
     private final LongSupplier nanoTime;
     private final AtomicReference<Watchdog> watchdog = new AtomicReference<>(Watchdog.start(0, NEVER));
+    /** Held during an abort, so that the loop cannot return its connection to the application's pool meanwhile. */
+    private final Object connectionLock = new Object();
+
+    private volatile @Nullable Connection connection;
     private volatile @Nullable Thread loop;
     private volatile long waitingSince = NOT_WAITING;
     private volatile @Nullable String failureMessage;
@@ -87,6 +98,47 @@ final class OutageDetector implements WaitListener {
         if (Thread.currentThread().equals(loop)) {
             toleratesFailure &= !isSilentFor(CallTimes.SILENCE);
             waitingSince = NOT_WAITING;
+        }
+    }
+
+    @Override
+    public void use(@Nullable Connection used) {
+        if (Thread.currentThread().equals(loop)) {
+            synchronized (connectionLock) {
+                connection = used;
+            }
+        }
+    }
+
+    /**
+     * Aborts a statement that has hung since an outage, although the database answers others again. Otherwise the loop
+     * would wait for the next retransmission of TCP, whose pauses double during an outage.
+     *
+     * @param answersSince the {@code nanoTime} since which the heartbeats have had their answers
+     * @param executor runs the abort, which can block
+     */
+    void abortStalledStatement(long answersSince, Executor executor) {
+        long since = waitingSince;
+        boolean isStalled = connection != null
+                && since != NOT_WAITING
+                && answersSince - since > HeartbeatTimes.MAX_GAP.toNanos()
+                && nanoTime.getAsLong() - answersSince > RECOVERY.toNanos();
+        if (isStalled) {
+            executor.execute(() -> abortIfWaitingSince(since));
+        }
+    }
+
+    private void abortIfWaitingSince(long since) {
+        synchronized (connectionLock) {
+            Connection stalled = connection;
+            if (stalled != null && waitingSince == since) {
+                connection = null;
+                try {
+                    stalled.abort(Runnable::run);
+                } catch (SQLException e) {
+                    log.debug("Could not abort a stalled statement; its timeout ends it", e);
+                }
+            }
         }
     }
 

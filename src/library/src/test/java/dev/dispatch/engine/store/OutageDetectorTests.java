@@ -1,16 +1,25 @@
 package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.times;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.verifyNoInteractions;
 
 import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.testing.LoggedWarnings;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -43,6 +52,35 @@ class OutageDetectorTests {
             seconds += 3;
             assertThat(outages.outage()).isNull();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"17, 18, 1", "17, 17, 0", "2, 18, 0", "-60, 18, 0"})
+    void onlyAStatementThatOutlastsAnOutageIsAborted(long answersSince, long now, int aborts) throws SQLException {
+        Connection connection = mock();
+        outages.use(connection);
+        outages.beginWait();
+        seconds = now;
+
+        outages.abortStalledStatement(TimeUnit.SECONDS.toNanos(answersSince), Runnable::run);
+        outages.abortStalledStatement(TimeUnit.SECONDS.toNanos(answersSince), Runnable::run);
+
+        verify(connection, times(aborts)).abort(any());
+    }
+
+    @Test
+    void connectionThatIsBackInItsPoolIsNotAborted() {
+        Connection connection = mock();
+        outages.use(connection);
+        outages.beginWait();
+        seconds = 18;
+
+        outages.abortStalledStatement(TimeUnit.SECONDS.toNanos(17), abort -> {
+            outages.use(null);
+            abort.run();
+        });
+
+        verifyNoInteractions(connection);
     }
 
     @Test

@@ -1,5 +1,8 @@
 package dev.dispatch.grid.sql.session;
 
+import java.sql.Connection;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Learns when a thread waits for the database: for a connection, a statement or a commit. The waiting thread calls it.
  */
@@ -9,4 +12,7 @@ public interface WaitListener {
     default void beginWait() {}
 
     default void endWait() {}
+
+    /** The thread uses this connection from now on. Null comes before the thread returns it to its pool. */
+    default void use(@Nullable Connection connection) {}
 }

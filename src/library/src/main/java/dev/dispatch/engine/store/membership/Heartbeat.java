@@ -94,9 +94,9 @@ public final class Heartbeat {
         return Optional.ofNullable(latest);
     }
 
-    /** Passes the latest snapshot to the listener, and each later one before a permit can rest on it. */
+    /** Passes the latest snapshot to one more listener, and each later one before a permit can rest on it. */
     void subscribe(Consumer<MembershipSnapshot> onRead) {
-        listener = onRead;
+        listener = listener.andThen(onRead);
         latest().ifPresent(onRead);
     }
 

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -283,6 +284,13 @@ public final class MembershipService implements InstanceDirectory {
     /** The time of the database at the last heartbeat that it has confirmed; 0 if there is none. */
     public long lastHeartbeat() {
         return heartbeat.latest().map(read -> read.seenAt(read.self())).orElse(0L);
+    }
+
+    /**
+     * After each heartbeat, tells a listener the {@code nanoTime} since which the database has answered without a gap.
+     */
+    public void reportAnswersTo(LongConsumer listener) {
+        heartbeat.subscribe(read -> listener.accept(read.answersSince()));
     }
 
     /** Lets each heartbeat load the pauses of the kinds. */
