@@ -15,6 +15,7 @@ import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.InstanceChangedEvent;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
@@ -119,14 +120,14 @@ class EngineBoundaryTests {
     }
 
     @Test
-    void applicationGetsNoEventWhenInstancesComeAndGo() {
+    void applicationGetsNoInternalEventWhenInstancesComeAndGo() {
         var instance = application().listeners(events::add).run();
         var other = application().run();
         dispatch.awaitMembers();
         other.close();
         instance.close();
 
-        assertThat(events).noneMatch(this::isOfDispatch).noneMatch(this::isBroken);
+        assertThat(events).noneMatch(this::isInternal).noneMatch(this::isBroken);
         assertThat(events)
                 .filteredOn(ApplicationContextEvent.class::isInstance)
                 .extracting(ApplicationEvent::getSource)
@@ -153,7 +154,7 @@ class EngineBoundaryTests {
         EngineInternals.publishInMember(instance, new StartRefusedException("Gotham is taken"));
 
         assertThat(events).filteredOn(this::isBroken).hasSize(1);
-        assertThat(events).noneMatch(this::isOfDispatch);
+        assertThat(events).noneMatch(this::isInternal);
         beginTurn(instance, false);
     }
 
@@ -245,9 +246,10 @@ class EngineBoundaryTests {
         return dispatch.application(Application.class);
     }
 
-    private boolean isOfDispatch(ApplicationEvent event) {
+    private boolean isInternal(ApplicationEvent event) {
         return event instanceof PayloadApplicationEvent<?> wrapper
-                && wrapper.getPayload().getClass().getName().startsWith("dev.dispatch.");
+                && wrapper.getPayload().getClass().getName().startsWith("dev.dispatch.")
+                && !(wrapper.getPayload() instanceof InstanceChangedEvent);
     }
 
     private boolean isBroken(ApplicationEvent event) {
