@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.Assert;
 
 /**
  * Selects and sorts living workers, for {@link Workers#page}, {@link Workers#count} and {@link Workers#terminateAll}.
@@ -18,9 +19,12 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A <em>field</em> is a component or a property of the state, by its name in Java. Dots lead into nested objects and
- * maps, as in {@code address.city}. The field must hold a single value, such as a text, a number, a boolean, an enum
- * constant or a time. If it does not, or if it has a JSON format of its own, the method of {@link Workers} throws an
- * {@link IllegalArgumentException}.
+ * maps with strings as keys, as in {@code address.city}. The field must hold a single value, such as a text, a number,
+ * a boolean, an enum constant or a time. An object or a list can only be compared with null. A subtype that lacks the
+ * field has null there.
+ *
+ * <p>{@code page}, {@code count} and {@code terminateAll} throw an {@link IllegalArgumentException} for a field that
+ * they cannot compare, such as one with {@code @JsonFormat}.
  *
  * <p>There is no index. A query with a field reads that field from the stored JSON of each worker that passes the other
  * filters. So it sees a field that an older state lacks as null, 0 or false, even if a constructor fills it in.
@@ -60,16 +64,24 @@ public final class WorkerQuery {
     }
 
     /**
-     * Only workers whose name contains this text, ignoring case. A space at its start or end counts. Replaces an
-     * earlier text.
+     * Only workers whose name contains this text, ignoring case. A space at its start or end counts.
+     *
+     * @throws IllegalStateException if this query has such a text already
      */
     public WorkerQuery nameContains(String part) {
+        Objects.requireNonNull(part, "The part of the name is null");
+        Assert.state(criteria.namePart().isEmpty(), "A query can have only one part of a name");
         return new WorkerQuery(criteria.filtered(
                 WorkerName.normalizePart(part), criteria.condition(), criteria.fields(), criteria.enlistedBefore()));
     }
 
-    /** Only workers in this condition. Replaces an earlier condition. */
+    /**
+     * Only workers in this condition.
+     *
+     * @throws IllegalStateException if this query has a condition already
+     */
     public WorkerQuery status(Condition condition) {
+        Assert.state(criteria.condition() == Filter.Condition.ANY, "A query can have only one status");
         return new WorkerQuery(criteria.filtered(
                 criteria.namePart(),
                 Filter.Condition.valueOf(condition.name()),
@@ -92,8 +104,9 @@ public final class WorkerQuery {
 
     /** Only workers that were enlisted in an earlier millisecond. */
     public WorkerQuery enlistedBefore(Instant time) {
-        return new WorkerQuery(
-                criteria.filtered(criteria.namePart(), criteria.condition(), criteria.fields(), time.toEpochMilli()));
+        boolean isEarlier = time.isBefore(Instant.ofEpochMilli(criteria.enlistedBefore()));
+        long millis = time.isBefore(Instant.EPOCH) ? 0 : isEarlier ? time.toEpochMilli() : criteria.enlistedBefore();
+        return new WorkerQuery(criteria.filtered(criteria.namePart(), criteria.condition(), criteria.fields(), millis));
     }
 
     /**

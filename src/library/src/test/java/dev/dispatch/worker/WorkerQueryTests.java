@@ -3,6 +3,7 @@ package dev.dispatch.worker;
 import static dev.dispatch.worker.WorkerQuery.all;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.WorkerQuery.Condition;
@@ -94,6 +95,17 @@ class WorkerQueryTests {
         assertThat(names(all().status(Condition.FAILING))).containsExactly("Order 1");
         assertThat(names(all().status(Condition.UNSCHEDULED))).containsExactly("Return 3");
         assertThat(names(all().enlistedBefore(START.plusSeconds(120)))).containsExactly("Order 10", "Order 9");
+    }
+
+    @Test
+    void secondFilterNeverWidensAQuery() {
+        assertThat(orders.count(all().enlistedBefore(START.plusSeconds(1)).enlistedBefore(Instant.MAX)))
+                .isOne();
+        assertThat(orders.count(all().enlistedBefore(Instant.MIN))).isZero();
+        assertThatIllegalStateException()
+                .isThrownBy(() -> all().status(Condition.FAILING).status(Condition.PAUSED));
+        assertThatIllegalStateException()
+                .isThrownBy(() -> all().nameContains("Order").nameContains("1"));
     }
 
     @Test

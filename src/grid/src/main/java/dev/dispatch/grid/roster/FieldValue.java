@@ -6,12 +6,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The value of a {@link StateField} in a form that can be compared. Null comes first, then the numbers, and then the
- * texts. Times, enum constants and booleans are numbers here.
+ * texts. Times and enum constants are numbers here. The other constants have both parts, so they equal no number and no
+ * text.
  */
 public record FieldValue(
         @Nullable BigDecimal number, @Nullable String text) implements Comparable<FieldValue> {
 
     public static final FieldValue NULL = new FieldValue(null, null);
+    public static final FieldValue FALSE = new FieldValue(BigDecimal.ZERO, "");
+    public static final FieldValue TRUE = new FieldValue(BigDecimal.ONE, "");
+
+    /** Stands for each object or array. */
+    public static final FieldValue COMPOSITE = new FieldValue(BigDecimal.TEN, "");
 
     private static final Comparator<FieldValue> ORDER = Comparator.comparing(
                     FieldValue::text, Comparator.nullsFirst(WorkerOrder.BY_NAME))

@@ -38,8 +38,9 @@ final class KindQueries {
     SnapshotPage page(WorkerQuery query, int number, int size) {
         PageRequest.checkBounds(number, size);
         Criteria criteria = criteriaOf(query);
-        WorkerOrder order =
-                criteria.orderField() == null ? criteria.order() : WorkerOrder.of(fields().find(criteria.orderField()));
+        WorkerOrder order = criteria.orderField() == null
+                ? criteria.order()
+                : WorkerOrder.of(fields().forOrder(criteria.orderField()));
         return pager.page(
                 new WorkerSearch(criteria.namePart(), order, criteria.isDescending(), null, filter(criteria)),
                 number,

@@ -22,7 +22,6 @@ import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +49,16 @@ class StateFieldsTests {
         DELIVERED
     }
 
+    enum Priority {
+        HIGH,
+        LOW;
+
+        @JsonValue
+        int code() {
+            return 1 - ordinal();
+        }
+    }
+
     record Sku(@JsonValue String code) {}
 
     record Address(String zipCode) {}
@@ -59,7 +68,9 @@ class StateFieldsTests {
 
     record Card(String last4) implements Payment {}
 
-    record Cash(int cents) implements Payment {}
+    record Cash(int cents, String payer) implements Payment {}
+
+    record Voucher(@JsonProperty("owner") String payer) implements Payment {}
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
     record Wrapped(int cents) {}
@@ -73,26 +84,33 @@ class StateFieldsTests {
             Optional<String> note,
             Map<String, Object> extras,
             List<String> tags,
+            Map<Step, Integer> counts,
+            Sku sku,
+            UUID id,
             Wrapped fee,
             @JsonFormat(pattern = "dd.MM.yyyy") LocalDate day) {}
 
     static Stream<List<Object>> ascendingValues() {
         return Stream.of(
                 List.of(-5L, 9L, 10L, Long.MAX_VALUE - 1, Long.MAX_VALUE),
-                List.of(-0.5, 1e-9, 2.0, 1e30),
+                List.of(Double.NEGATIVE_INFINITY, -0.5, 1e-9, 2.0, 1e30, Double.POSITIVE_INFINITY, Double.NaN),
+                List.of(Priority.HIGH, Priority.LOW),
                 List.of(new BigDecimal("9.99"), new BigDecimal("10.00"), new BigDecimal("1E+3")),
                 List.of(false, true),
                 List.of("", "ada", "Bob", "bob", "Zo\"ë"),
                 List.of(Step.OPEN, Step.DELIVERED),
-                List.of(new Sku("a"), new Sku("b")),
-                List.of(new UUID(0, 1), new UUID(0, 2)),
-                List.of(Instant.EPOCH, Instant.EPOCH.plusNanos(1), Instant.EPOCH.plusMillis(500)),
+                List.of(
+                        Instant.MIN,
+                        Instant.EPOCH,
+                        Instant.EPOCH.plusNanos(1),
+                        Instant.EPOCH.plusMillis(500),
+                        Instant.MAX),
                 List.of(OffsetDateTime.parse("2027-01-01T10:00+05:00"), OffsetDateTime.parse("2027-01-01T09:00Z")),
                 List.of(
                         ZonedDateTime.parse("2027-01-01T10:00+09:00[Asia/Tokyo]"),
                         ZonedDateTime.parse("2027-01-01T09:00+01:00[Europe/Berlin]")),
                 List.of(Date.from(Instant.EPOCH), Date.from(Instant.EPOCH.plusMillis(1))),
-                List.of(LocalDate.of(2026, 12, 31), LocalDate.of(2027, 1, 1)),
+                List.of(LocalDate.of(2026, 12, 31), LocalDate.of(2027, 1, 1), LocalDate.MAX),
                 List.of(LocalDateTime.parse("2027-01-01T10:00"), LocalDateTime.parse("2027-01-01T10:00:00.5")),
                 List.of(Duration.ofSeconds(-1), Duration.ofSeconds(9), Duration.ofSeconds(10), Duration.ofHours(1)));
     }
@@ -112,7 +130,7 @@ class StateFieldsTests {
                 .toList();
 
         assertThat(states.stream()
-                        .map(state -> new StateFields(codec).find("value").valueIn(state)))
+                        .map(state -> new StateFields(codec).forOrder("value").valueIn(state)))
                 .isSorted()
                 .doesNotHaveDuplicates();
         for (int index = 0; index < states.size(); index++) {
@@ -156,6 +174,32 @@ class StateFieldsTests {
     }
 
     @Test
+    void subtypeWithoutAFieldHasNullThere() {
+        assertThat(matches("payment.cents", 0, "{'payment':{'@type':'Card','last4':'5'}}"))
+                .isFalse();
+        assertThat(matches("payment.cents", null, "{'payment':{'@type':'Card','last4':'5'}}"))
+                .isTrue();
+    }
+
+    @Test
+    void objectsListsAndBooleansEqualNothingElse() {
+        assertThat(matches("extras.error", null, "{'extras':{'error':{'code':1}}}"))
+                .isFalse();
+        assertThat(matches("tags", null, "{'tags':[]}")).isFalse();
+        assertThat(matches("shipTo", null, "{'shipTo':null}")).isTrue();
+        assertThat(matches("extras.gift", 1, "{'extras':{'gift':true}}")).isFalse();
+    }
+
+    @Test
+    void valueThatIsStoredAsOneTextMatches() {
+        assertThat(matches("sku", new Sku("a"), "{'sku':'a'}")).isTrue();
+        assertThat(matches("id", new UUID(0, 1), "{'id':'" + new UUID(0, 1) + "'}"))
+                .isTrue();
+        assertThat(matches("note", Optional.of("late"), "{'note':'late'}")).isTrue();
+        assertThat(matches("payment.cents", 9, "{'payment':{'cents':'9'}}")).isTrue();
+    }
+
+    @Test
     void statesOfEarlierVersionsMatch() {
         assertThat(matches("customer", "Ada", "{'buyer':'Ada'}")).isTrue();
         assertThat(matches("customer", "Ada", "{'client':'Ada'}")).isTrue();
@@ -174,22 +218,26 @@ class StateFieldsTests {
         StateFields fields = fields(snake, Parcel.class);
         byte[] state = json("{'weight_grams':7,'zip_code':'1010'}");
 
-        assertThat(fields.find("weightGrams").valueIn(state)).isEqualTo(new FieldValue(BigDecimal.valueOf(7), null));
+        assertThat(fields.forOrder("weightGrams").valueIn(state))
+                .isEqualTo(new FieldValue(BigDecimal.valueOf(7), null));
         assertThat(matches(fields.match("zipCode", "1010"), state)).isTrue();
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            costumer       | Order has only customer, isUrgent, step, shipTo
-            customer.first | String has no fields
-            shipTo         | it is a Address, and not a single value
-            tags           | it is a List, and not a single value
+            costumer       | the stored fields of Order are customer, isUrgent, step, shipTo
+            customer.first | the JSON of String has no fields
+            shipTo         | and not by this Address
+            tags           | and not by this List
+            sku            | and not by this Sku
+            counts.OPEN    | the keys of its map are no strings
+            payment.payer  | store payer with different types or names
             fee.cents      | @JsonTypeInfo puts it into a wrapper
             day            | day has a JSON format of its own
             """)
     void fieldThatCannotBeComparedIsRefused(String field, String reason) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> fields(JsonMapper.shared(), Order.class).find(field))
+                .isThrownBy(() -> fields(JsonMapper.shared(), Order.class).forOrder(field))
                 .withMessageContainingAll("'" + field + "' of Order", reason);
     }
 
@@ -200,11 +248,11 @@ class StateFieldsTests {
         for (List<?> wrong : List.of(
                 List.of("step", "OPEN"),
                 List.of("customer", 7),
-                Arrays.asList("isUrgent", null),
+                List.of("shipTo", new Address("1010")),
                 List.of("extras.gift", List.of(1)))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> fields.match(String.valueOf(wrong.get(0)), wrong.get(1)))
-                    .withMessageContaining("cannot be compared with");
+                    .withMessageContaining("the value is");
         }
     }
 
@@ -220,7 +268,7 @@ class StateFieldsTests {
 
         for (JsonMapper mapper : List.of(german, arrays)) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> fields(mapper, Holiday.class).find("day"));
+                    .isThrownBy(() -> fields(mapper, Holiday.class).forOrder("day"));
         }
     }
 }

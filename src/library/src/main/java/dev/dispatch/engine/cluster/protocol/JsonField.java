@@ -3,9 +3,13 @@ package dev.dispatch.engine.cluster.protocol;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.grid.roster.FieldValue;
 import dev.dispatch.grid.roster.StateField;
+import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.List;
 import tools.jackson.core.JsonParser;
@@ -20,8 +24,9 @@ import tools.jackson.core.json.JsonFactory;
  *
  * @param path the objects that lead to the field, and then the field itself
  * @param constants of an enum, in their order
+ * @param ifAbsent the value in a state from before the field existed
  */
-public record JsonField(List<Names> path, Type type, List<Names> constants) implements StateField {
+public record JsonField(List<Names> path, Type type, List<Names> constants, FieldValue ifAbsent) implements StateField {
 
     /** The application's own mapper may have written longer values than Jackson reads by default. */
     private static final JsonFactory JSON = JsonFactory.builder()
@@ -33,15 +38,20 @@ public record JsonField(List<Names> path, Type type, List<Names> constants) impl
                     .build())
             .build();
 
+    /** Larger than each finite double. */
+    private static final BigDecimal INFINITY = BigDecimal.ONE.scaleByPowerOfTen(400);
+
     /** The spellings of a field or of a constant, with those that earlier versions of the application have stored. */
     public record Names(List<String> all) {}
 
-    /** What the JSON alone does not say about a value. */
+    /** What a string in the JSON stands for. */
     public enum Type {
-        PLAIN,
-        /** A state from before the field existed has the value 0 or false. */
-        PRIMITIVE,
+        TEXT,
+        NUMBER,
         INSTANT,
+        ZONED_TIME,
+        LOCAL_DATE_TIME,
+        LOCAL_DATE,
         DURATION
     }
 
@@ -59,7 +69,7 @@ public record JsonField(List<Names> path, Type type, List<Names> constants) impl
                     return FieldValue.NULL;
                 }
                 if (!enter(json, path.get(depth).all())) {
-                    return depth == path.size() - 1 ? absent() : FieldValue.NULL;
+                    return depth == path.size() - 1 ? ifAbsent : FieldValue.NULL;
                 }
             }
             return read(json);
@@ -68,7 +78,7 @@ public record JsonField(List<Names> path, Type type, List<Names> constants) impl
 
     /** Reads the JSON of a single value of this field. */
     public FieldValue parse(byte[] value) {
-        return new JsonField(List.of(), type, constants).valueIn(value);
+        return new JsonField(List.of(), type, constants, FieldValue.NULL).valueIn(value);
     }
 
     /** Moves to the value of a property, and returns false if the present object has none of these names. */
@@ -83,38 +93,57 @@ public record JsonField(List<Names> path, Type type, List<Names> constants) impl
         return false;
     }
 
-    private FieldValue absent() {
-        return type == Type.PRIMITIVE ? FieldValue.of(0) : FieldValue.NULL;
-    }
-
     private FieldValue read(JsonParser json) {
-        return switch (json.currentToken()) {
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new FieldValue(json.getDecimalValue(), null);
-            case VALUE_TRUE -> FieldValue.of(1);
-            case VALUE_FALSE -> FieldValue.of(0);
-            case VALUE_STRING -> read(json.getString());
-            default -> absent();
-        };
+        JsonToken token = json.currentToken();
+        if (token.isStructStart()) {
+            return FieldValue.COMPOSITE;
+        }
+        if (token == JsonToken.VALUE_NULL) {
+            return ifAbsent;
+        }
+        for (int ordinal = 0; ordinal < constants.size(); ordinal++) {
+            if (constants.get(ordinal).all().contains(json.getString())) {
+                return FieldValue.of(ordinal);
+            }
+        }
+        if (token.isBoolean()) {
+            return json.getBooleanValue() ? FieldValue.TRUE : FieldValue.FALSE;
+        }
+        // A number that is no known constant must not pass for an ordinal
+        return token.isNumeric() && constants.isEmpty()
+                ? new FieldValue(json.getDecimalValue(), null)
+                : read(json.getString());
     }
 
     private FieldValue read(String text) {
         try {
-            if (type == Type.INSTANT) {
-                Instant time = ZonedDateTime.parse(text).toInstant();
-                return FieldValue.of(time.getEpochSecond(), time.getNano());
-            }
-            if (type == Type.DURATION) {
-                Duration duration = Duration.parse(text);
-                return FieldValue.of(duration.getSeconds(), duration.getNano());
-            }
-        } catch (DateTimeException e) {
-            return new FieldValue(null, text); // another version has written it, like a constant that is unknown here
+            return switch (type) {
+                case TEXT -> new FieldValue(null, text);
+                case NUMBER -> new FieldValue(number(text), null);
+                case INSTANT -> of(Instant.parse(text));
+                case ZONED_TIME -> of(ZonedDateTime.parse(text).toInstant());
+                case LOCAL_DATE_TIME -> of(LocalDateTime.parse(text).toInstant(ZoneOffset.UTC));
+                case LOCAL_DATE -> FieldValue.of(LocalDate.parse(text).toEpochDay());
+                case DURATION -> of(Duration.parse(text));
+            };
+        } catch (DateTimeException | NumberFormatException e) {
+            return new FieldValue(null, text); // for example NaN, or a time in a format of the application
         }
-        for (int ordinal = 0; ordinal < constants.size(); ordinal++) {
-            if (constants.get(ordinal).all().contains(text)) {
-                return FieldValue.of(ordinal);
-            }
-        }
-        return new FieldValue(null, text);
+    }
+
+    private static BigDecimal number(String text) {
+        return switch (text) {
+            case "Infinity" -> INFINITY;
+            case "-Infinity" -> INFINITY.negate();
+            default -> new BigDecimal(text);
+        };
+    }
+
+    private static FieldValue of(Instant time) {
+        return FieldValue.of(time.getEpochSecond(), time.getNano());
+    }
+
+    private static FieldValue of(Duration duration) {
+        return FieldValue.of(duration.getSeconds(), duration.getNano());
     }
 }
