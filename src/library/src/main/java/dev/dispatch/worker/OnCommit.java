@@ -36,8 +36,8 @@ public interface OnCommit<S> {
     /**
      * Enlists a worker, unless the name is taken then.
      *
-     * <p>A crash of all instances can undo the {@link Turn#finish} that has freed the name. So after such a crash, this
-     * change waits until a worker of this name has taken the turn that was due.
+     * <p>A crash of all instances can undo the {@link Turn#finish} that has freed the name. The old worker then repeats
+     * its last turn, and this change waits for that turn.
      */
     void enlist(String name, S state);
 

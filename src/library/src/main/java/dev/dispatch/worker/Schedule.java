@@ -18,8 +18,8 @@ import java.time.ZoneId;
  * first. If a shorter interval makes many workers overdue, Dispatch spreads their turns over that interval.
  *
  * <p>If a clock that was more than 10 s ahead is set back, the turns go on within seconds. A repeating schedule then
- * follows the corrected clock, so {@link Turn#dueAt} goes back too. But a delay that is longer than the error of the
- * clock stays late, and so does a time in the state.
+ * follows the corrected clock, so {@link Turn#dueAt} goes back too. Dispatch does not correct a time in a state, or a
+ * delay that is longer than the error of the clock.
  *
  * <p>Times are rounded up to a millisecond. A busy kind takes its turns in batches, which delays a turn by up to 125
  * ms, and by at most 1/16 of the shortest interval among the workers that have just run.

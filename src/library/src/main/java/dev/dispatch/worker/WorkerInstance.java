@@ -4,7 +4,7 @@ package dev.dispatch.worker;
  * An instance of the application, as {@link WorkerInstances} sees it.
  *
  * @param name as in {@link Status#instance}
- * @param share its part of the workers of each kind, from 0 to 1. Names are hashed, so few workers spread less evenly
+ * @param share its part of the workers of each kind, from 0 to 1. With few workers, the real part can differ much
  * @param self whether this is the instance that answers
  */
 public record WorkerInstance(String name, State state, double share, boolean self) {

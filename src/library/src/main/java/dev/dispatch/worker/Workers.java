@@ -224,8 +224,8 @@ public interface Workers<S> {
      *
      * @param number from 0
      * @param size from 1 to 500
-     * @throws WorkersUnavailableException also if several other threads wait for pages beyond the first 1,000 workers,
-     *     which this instance finds one at a time
+     * @throws WorkersUnavailableException also if too many threads ask for deep pages at once. An instance searches
+     *     only one page at a time that begins beyond the first 1,000 workers
      * @throws UnreadableStateException if a state on this page does not fit the type
      */
     WorkerPage<S> page(WorkerQuery query, int number, int size);

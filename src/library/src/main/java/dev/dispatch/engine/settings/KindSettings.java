@@ -1,5 +1,6 @@
 package dev.dispatch.engine.settings;
 
+import static dev.dispatch.engine.settings.SettingKey.hasOtherCode;
 import static dev.dispatch.engine.settings.SettingKey.isNear;
 import static dev.dispatch.engine.settings.SettingKey.relaxed;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -71,7 +72,7 @@ public final class KindSettings {
             }
             return typed.isEmpty()
                     || mistakenNames.stream().anyMatch(other -> typed.equals(relaxed(other)))
-                    || spellings().anyMatch(own -> isNear(typed, relaxed(own)));
+                    || spellings().anyMatch(own -> isNear(typed, relaxed(own)) && !hasOtherCode(typed, relaxed(own)));
         }
 
         /** Spring Boot reads a properties file as ISO 8859-1, although most editors save it as UTF-8. */
@@ -87,6 +88,7 @@ public final class KindSettings {
         }
     }
 
+    private final ConfigurableEnvironment environment;
     private final List<Target> targets;
     private final PlaceholdersResolver placeholders;
 
@@ -97,6 +99,7 @@ public final class KindSettings {
 
     /** @throws InvalidSettingsException if a key fits several kinds or jobs */
     public KindSettings(ConfigurableEnvironment environment, List<Target> targets) {
+        this.environment = environment;
         this.targets = targets;
         this.placeholders = new PropertySourcesPlaceholdersResolver(environment);
         for (PropertySource<?> source : environment.getPropertySources()) {
@@ -205,17 +208,19 @@ public final class KindSettings {
     public void checkKeys() {
         for (SettingKey key : unused) {
             // An empty group of a YAML file has an empty value
-            if (!valueOf(key).toString().isEmpty() && !isInPlaceholder(key)) {
+            if (!valueOf(key).toString().isEmpty()) {
                 refuseIfMistyped(key);
                 warn(key);
             }
         }
     }
 
+    /** Whether the value of any property refers to this key. */
     private boolean isInPlaceholder(SettingKey key) {
-        return settings.keySet().stream()
-                .map(other -> String.valueOf(other.source().getProperty(other.text())))
-                .anyMatch(value -> relaxed(value).contains(relaxed(key.text())));
+        return environment.getPropertySources().stream()
+                .filter(EnumerablePropertySource.class::isInstance)
+                .flatMap(source -> keysIn(source).map(source::getProperty).map(String::valueOf))
+                .anyMatch(value -> value.contains("${") && relaxed(value).contains(relaxed(key.text())));
     }
 
     private void warn(SettingKey key) {
@@ -240,7 +245,7 @@ public final class KindSettings {
     }
 
     /**
-     * The kinds or jobs with which a property begins. None for a variable, whose name may go on after an underscore.
+     * The kinds or jobs that a property names before an unknown setting. In a variable, the end of a name is unclear.
      */
     private List<Target> ownersOf(SettingKey key) {
         return key.parts().stream()
@@ -255,22 +260,19 @@ public final class KindSettings {
             throw new InvalidSettingsException(
                     key.text(), null, "has characters that cannot be read in this locale; set LC_ALL=C.UTF-8");
         }
-        // An application may keep its own values below a job, such as the cron for a placeholder
-        boolean isOnlyForKinds = OF_A_KIND.stream()
-                .filter(name -> !OF_A_JOB.contains(name))
-                .anyMatch(name -> relaxed(key.rest()).endsWith(relaxed(name)));
-        List<Setting> meant =
-                key.parts().stream().flatMap(parts -> nearMisses(key, parts)).toList();
+        // Not for a job, below which an application may keep its own values, such as the cron for a placeholder
         for (Target owner : ownersOf(key)) {
-            if (!owner.isJob() || isOnlyForKinds) {
+            if (!owner.isJob()) {
                 throw new InvalidSettingsException(key.text(), null, "is unknown; " + owner.describeSettings());
             }
         }
-        if (!meant.isEmpty()) {
+        List<Setting> meant =
+                key.parts().stream().flatMap(parts -> nearMisses(key, parts)).toList();
+        if (!meant.isEmpty() && !isInPlaceholder(key)) {
             throw new InvalidSettingsException(
                     key.text(),
                     null,
-                    "names no kind or job here; rename it to %s, or move it to the profile that has its kind or job"
+                    "is probably mistyped; rename it to %s. If it is for a kind or job of another profile, move it there"
                             .formatted(either(meant.stream().map(setting -> key.spell(setting.key())))));
         }
     }

@@ -84,12 +84,18 @@ record SettingKey(PropertySource<?> source, String text, boolean isVariable, Str
         }
         String wrong = typed.substring(start, typed.length() - end);
         String right = name.substring(start, name.length() - end);
-        // Short names, numbered names, and names with a code such as "de" at their end differ like this on purpose
-        boolean isOtherCode = end < 2 && wrong.length() == 1 && right.length() == 1;
-        if (name.length() < 4 || isOtherCode || (wrong + right).chars().anyMatch(Character::isDigit)) {
+        // Short names and numbered names often differ like this on purpose
+        if (name.length() < 4 || (wrong + right).chars().anyMatch(Character::isDigit)) {
             return typed.equals(name);
         }
         return (wrong.length() <= 1 && right.length() <= 1)
                 || (wrong.length() == 2 && right.contentEquals(new StringBuilder(wrong).reverse()));
+    }
+
+    /** Whether two relaxed names differ only in a code at their end, as {@code shop-de} and {@code shop-dk} do. */
+    static boolean hasOtherCode(String typed, String name) {
+        return typed.length() == name.length()
+                && !typed.equals(name)
+                && typed.regionMatches(0, name, 0, name.length() - 2);
     }
 }

@@ -32,7 +32,7 @@ public final class CommitStatus extends StoreStatus {
         return outages.outage();
     }
 
-    /** A heartbeat has had an answer, as all have had since this {@code nanoTime}. Does not block. */
+    /** Takes the {@code nanoTime} since which no heartbeat has failed. Does not block. */
     public void onHeartbeat(long answersSince) {
         outages.abortStalledStatement(answersSince, abort -> Daemons.start("worker-store-abort", abort));
     }

@@ -93,11 +93,10 @@ class KindSettingsTests {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            dispatch.recurring.опрс.timeout | rename it to dispatch.recurring.опрос.timeout,
-            dispatch.workers.архив.timeout  | rename it to dispatch.recurring.архив.timeout,
-            dispatch.recurring.sync.timout  | rename it to dispatch.recurring.sync.timeout,
+            dispatch.recurring.опрс.timeout | rename it to dispatch.recurring.опрос.timeout.
+            dispatch.workers.архив.timeout  | rename it to dispatch.recurring.архив.timeout.
+            dispatch.recurring.sync.timout  | rename it to dispatch.recurring.sync.timeout.
             dispatch.workers.recurring.timeout.seconds | is unknown; a kind has limit
-            dispatch.recurring.sync.limit   | is unknown; a job has timeout, max-attempts
             DISPATCH_RECURRING_\uFFFD_TIMEOUT | set LC_ALL=C.UTF-8
             """)
     void nearMissIsRefused(String key, String advice) {
@@ -110,6 +109,7 @@ class KindSettingsTests {
     @ValueSource(
             strings = {
                 "dispatch.recurring.sync.cron",
+                "dispatch.recurring.sync.rate",
                 "dispatch.recurring.sync.none.timeout",
                 "dispatch.recurring.synd.timeout",
                 "dispatch.workers.syncs.timeout"
@@ -123,7 +123,8 @@ class KindSettingsTests {
     @Test
     void keyThatAPlaceholderUsesIsNoTypo() {
         set("DISPATCH_RECURRING_TIMEOUT", "7s");
-        set("dispatch.recurring.sync.timeout", "${DISPATCH_RECURRING_TIMEOUT}");
+        set("dispatch.recurring.sync.timeout", "${patience}");
+        set("patience", "${DISPATCH_RECURRING_TIMEOUT}");
 
         assertThat(jobsWithShortTimeout()).containsExactly("sync");
     }

@@ -76,12 +76,13 @@ class WorkerSettingsTests {
             dispatch.workers.billingWorker.limit | dispatch.workers.invoices.limit
             dispatch.workers.limit               | dispatch.workers.mail-sender.limit
             DISPATCH_WORKERS_DEVCIES_LIMIT       | DISPATCH_WORKERS_DEVICES_LIMIT
+            DISPATCH_WORKERS_DEVICES_TIMEOIT     | DISPATCH_WORKERS_DEVICES_TIMEOUT
             DISPATCH_WORKERS_DEVICES_LIMT        | DISPATCH_WORKERS_DEVICES_LIMIT
             """)
     void nearMissIsRefusedWithTheRightName(String name, String right) {
         assertThatThrownBy(() -> start(name, "7"))
-                .hasMessageStartingWith(name + ": names no kind or job here; rename it to ")
-                .hasMessageContaining(right + ", or move it to the profile");
+                .hasMessageStartingWith(name + ": is probably mistyped; rename it to ")
+                .hasMessageContaining(right + ". If it is for a kind");
     }
 
     @ParameterizedTest

@@ -13,6 +13,6 @@ public interface WaitListener {
 
     default void endWait() {}
 
-    /** The thread uses this connection from now on. Null comes before the thread returns it to its pool. */
+    /** Gets the connection that the thread uses, and then null before the thread closes that connection. */
     default void use(@Nullable Connection connection) {}
 }

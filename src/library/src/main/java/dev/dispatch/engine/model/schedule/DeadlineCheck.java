@@ -35,7 +35,7 @@ public final class DeadlineCheck {
         long setAt = last == null ? worker.enlistedAt() : last.at() + last.tookMillis();
         long delay = deadline.at() - setAt;
         if (deadline.isPlanned()) {
-            // Schedule.at gives another time now, so the application may compute that time from the clock
+            // A time such as at(now().plus(…)) is a delay too, and is earlier by the corrected clock
             boolean isEarlier =
                     timing instanceof At && timing.hasTypeOf(deadline) && timing.first(now, 0) < deadline.at();
             delay = isEarlier ? timing.first(now, 0) - now : -1;
@@ -56,8 +56,8 @@ public final class DeadlineCheck {
     }
 
     /**
-     * Whether a delay was set so far in the future that, counted from now, it ends before it was set. Only then can
-     * {@link #restored} recognize the correction later. So a longer delay stays, and is late by the error of the clock.
+     * Whether a delay that began at {@code setAt} starts again now. That is only so if the clock has gone back by more
+     * than the delay. The new deadline then lies before the last attempt, by which {@link #restored} recognizes it.
      */
     private static boolean mustRestart(long delay, long setAt, long now) {
         return delay >= 0 && delay < setAt - now - TOLERANCE_MILLIS;

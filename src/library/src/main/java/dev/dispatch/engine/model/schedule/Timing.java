@@ -61,9 +61,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
      */
     abstract long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread);
 
-    /**
-     * The next time of a repeating schedule by the present clock, at most {@code time}. Other schedules keep that time.
-     */
+    /** The earliest next turn by the present clock. Returns the planned {@code time} if none is earlier. */
     long soonest(long time, long lastDueAt, long now) {
         return time;
     }

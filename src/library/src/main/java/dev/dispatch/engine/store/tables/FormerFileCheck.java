@@ -40,7 +40,7 @@ public final class FormerFileCheck {
                 .toList();
         if (!former.isEmpty()) {
             throw new StartRefusedException(
-                    ("%s does not exist, but %s has workers of this application. Its name may have changed."
+                    ("%s does not exist, but %s has workers of this application. The application may have been renamed."
                                     + " To keep the workers, set dispatch.store.file=%2$s. To start without them, set dispatch.store.file=%1$s")
                             .formatted(file, String.join(" or ", former)));
         }
