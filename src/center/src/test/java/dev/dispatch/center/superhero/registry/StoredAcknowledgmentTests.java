@@ -90,7 +90,7 @@ class StoredAcknowledgmentTests {
 
         assertThatThrownBy(() -> client.execute(key, enlist))
                 .isInstanceOf(WorkersUnavailableException.class)
-                .hasMessageStartingWith("The workers were loaded again from the store")
+                .hasMessageContaining("the heroes were loaded again")
                 .hasMessageEndingWith("the change may or may not have been made");
         awaitLoaded(rosters, key);
         cluster.beat();
