@@ -128,6 +128,7 @@ final class ExchangeHandler {
             turnLoop.announceReplacement();
             homeMember = member;
             outbox.startTimeouts(exchange.now());
+            lifecycle.limitWaitsOfSuspects(exchange.now());
         }
         lifecycle.setInMinority(request.isInMinority());
 

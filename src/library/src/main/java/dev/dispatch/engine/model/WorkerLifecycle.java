@@ -432,6 +432,16 @@ final class WorkerLifecycle {
         changes.save(slot);
     }
 
+    /** A load starts the wait of a suspect by the loading instance's clock, which may be ahead of the owner's. */
+    void limitWaitsOfSuspects(long now) {
+        for (int slot = 0; slot < workers.size(); slot++) {
+            WorkerEntry entry = workers.entryIfUnpacked(slot);
+            if (entry != null && entry.holds().restart() > now + RESTART_MILLIS) {
+                hold(slot, entry, entry.holds().forRestart(now + RESTART_MILLIS));
+            }
+        }
+    }
+
     private static void clearSuspicion(EntryBuilder next) {
         next.crashes = 0;
         next.holds = next.holds.forRestart(0);

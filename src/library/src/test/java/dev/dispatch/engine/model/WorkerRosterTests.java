@@ -9,6 +9,7 @@ import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Answer;
+import dev.dispatch.engine.model.value.LoadCause;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
@@ -768,6 +769,26 @@ class WorkerRosterTests {
         assertThat(exchange(METROPOLIS, 10, List.of()).due())
                 .as("the next home waits again")
                 .isEmpty();
+    }
+
+    @Test
+    void suspectDoesNotWaitForTheClockOfTheInstanceThatLoadedIt() {
+        roster = WorkerRoster.stored(Mark.NONE, 1);
+        enlist("Ada");
+        save();
+        for (UUID process : List.of(new UUID(1, 1), new UUID(1, 2))) {
+            processes = Set.of(process);
+            begin(process);
+        }
+        roster.finishLoad(LoadCause.CRASH, now + 3_600_000);
+        save();
+        processes = Set.of(GOTHAM);
+
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+        now += 10_000;
+        assertThat(exchange(GOTHAM, 10, List.of()).due())
+                .extracting(WorkerSnapshot::name)
+                .containsExactly("Ada");
     }
 
     @Test
