@@ -19,6 +19,10 @@ final class SimulatedClocks {
         return errors.getOrDefault(host, 0);
     }
 
+    boolean haveStepped() {
+        return !errors.isEmpty();
+    }
+
     /**
      * Steps all clocks, so that they are hours apart. In the end none may be behind, because the checks wait for turns
      * that are truly due.

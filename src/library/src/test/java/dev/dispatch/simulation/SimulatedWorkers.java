@@ -22,7 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class SimulatedWorkers {
     static final String KIND = "simulated";
 
-    private static final long CRON_MILLIS = 3_000;
+    static final long CRON_MILLIS = 3_000;
 
     /** Enough to pause a worker that ends the only instance, whose first crash nobody counts. */
     private static final int MAX_KILLED = 4;

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks each attempt of a turn, and each change of a worker at the owner of its roster. */
 final class TurnChecker {
+    private static final long TOLERATED_STEP_MILLIS = 10_000;
 
     /** The messages of a pipeline share their token, so a run also has the id of its message; null for a turn. */
     private record Run(
@@ -103,8 +104,21 @@ final class TurnChecker {
                 both);
         world.require(
                 Invariant.CRON_TIME_HAS_ONE_TURN,
-                !isTurn || !worker.name().equals(Role.CRON.name()) || state.dueAt() == parent.nextCronAt(),
+                !isTurn || !worker.name().equals(Role.CRON.name()) || isNextCronTime(state.dueAt(), parent),
                 both);
+    }
+
+    /** Only a clock that has gone back may replace the planned time by an earlier one, and never by the last turn's. */
+    private boolean isNextCronTime(long dueAt, Origin parent) {
+        Origin lastTurn = parent;
+        while (lastTurn.token() == null && lastTurn.parent() != null) {
+            lastTurn = lastTurn.parent();
+        }
+        return dueAt == parent.nextCronAt()
+                || (world.clocks.haveStepped()
+                        && dueAt % SimulatedWorkers.CRON_MILLIS == 0
+                        && dueAt < parent.nextCronAt() - TOLERATED_STEP_MILLIS
+                        && (lastTurn.token() == null || dueAt != lastTurn.dueAt()));
     }
 
     private void checkAttempt(SimulatedMember owner, WorkerSnapshot old, WorkerSnapshot worker) {
