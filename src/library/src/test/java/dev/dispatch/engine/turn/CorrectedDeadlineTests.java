@@ -211,7 +211,9 @@ class CorrectedDeadlineTests {
             Assert.state(!fails, "Not yet");
         };
         start(schedule);
-        loop.pass(loop.ada().nextTurnAt() - loop.now);
+        if (turns.isEmpty()) {
+            loop.pass(loop.ada().nextTurnAt() - loop.now);
+        }
         Instant chosen = nextTurn();
         turns.clear();
 
