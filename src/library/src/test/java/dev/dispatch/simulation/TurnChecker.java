@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks each attempt of a turn, and each change of a worker at the owner of its roster. */
@@ -108,17 +109,24 @@ final class TurnChecker {
                 both);
     }
 
-    /** Only a clock that has gone back may replace the planned time by an earlier one, and never by the last turn's. */
+    /**
+     * A clock that is behind may put a much earlier time of the cron before the planned one, which then still follows.
+     * Neither may repeat the time of the last turn.
+     */
     private boolean isNextCronTime(long dueAt, Origin parent) {
-        Origin lastTurn = parent;
-        while (lastTurn.token() == null && lastTurn.parent() != null) {
-            lastTurn = lastTurn.parent();
+        if (dueAt == parent.nextCronAt()) {
+            return true;
         }
-        return dueAt == parent.nextCronAt()
-                || (world.clocks.haveStepped()
-                        && dueAt % SimulatedWorkers.CRON_MILLIS == 0
-                        && dueAt < parent.nextCronAt() - TOLERATED_STEP_MILLIS
-                        && (lastTurn.token() == null || dueAt != lastTurn.dueAt()));
+        List<Origin> ancestors =
+                Stream.iterate(parent, Objects::nonNull, Origin::parent).toList();
+        boolean isPulledIn =
+                dueAt % SimulatedWorkers.CRON_MILLIS == 0 && dueAt < parent.nextCronAt() - TOLERATED_STEP_MILLIS;
+        boolean wasPlanned = ancestors.stream().anyMatch(state -> state.nextCronAt() == dueAt);
+        boolean repeats = ancestors.stream()
+                .filter(state -> state.token() != null)
+                .limit(1)
+                .anyMatch(lastTurn -> lastTurn.dueAt() == dueAt);
+        return world.clocks.haveStepped() && (isPulledIn || wasPlanned) && !repeats;
     }
 
     private void checkAttempt(SimulatedMember owner, WorkerSnapshot old, WorkerSnapshot worker) {
