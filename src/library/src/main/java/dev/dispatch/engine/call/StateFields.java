@@ -3,7 +3,6 @@ package dev.dispatch.engine.call;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import dev.dispatch.engine.cluster.protocol.JsonField;
 import dev.dispatch.engine.cluster.protocol.JsonField.Names;
-import dev.dispatch.engine.cluster.protocol.JsonField.Type;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.state.WrittenProperties;
 import dev.dispatch.grid.roster.FieldValue;
@@ -39,17 +38,17 @@ import tools.jackson.databind.SerializationFeature;
 final class StateFields {
 
     /** A type of time, with a function that makes samples for a check of the application's format. */
-    private record Time(Type type, Function<ZonedDateTime, Object> sample) {}
+    private record Time(JsonField.Type type, Function<ZonedDateTime, Object> sample) {}
 
     private static final Map<Class<?>, Time> TIMES = Map.of(
-            Instant.class, new Time(Type.INSTANT, ZonedDateTime::toInstant),
-            OffsetDateTime.class, new Time(Type.ZONED_TIME, ZonedDateTime::toOffsetDateTime),
-            ZonedDateTime.class, new Time(Type.ZONED_TIME, time -> time),
-            Date.class, new Time(Type.ZONED_TIME, time -> Date.from(time.toInstant())),
-            LocalDateTime.class, new Time(Type.LOCAL_DATE_TIME, ZonedDateTime::toLocalDateTime),
-            LocalDate.class, new Time(Type.LOCAL_DATE, ZonedDateTime::toLocalDate),
-            LocalTime.class, new Time(Type.TEXT, ZonedDateTime::toLocalTime),
-            Duration.class, new Time(Type.DURATION, time -> Duration.ofHours(time.getHour())));
+            Instant.class, new Time(JsonField.Type.INSTANT, ZonedDateTime::toInstant),
+            OffsetDateTime.class, new Time(JsonField.Type.ZONED_TIME, ZonedDateTime::toOffsetDateTime),
+            ZonedDateTime.class, new Time(JsonField.Type.ZONED_TIME, time -> time),
+            Date.class, new Time(JsonField.Type.ZONED_TIME, time -> Date.from(time.toInstant())),
+            LocalDateTime.class, new Time(JsonField.Type.LOCAL_DATE_TIME, ZonedDateTime::toLocalDateTime),
+            LocalDate.class, new Time(JsonField.Type.LOCAL_DATE, ZonedDateTime::toLocalDate),
+            LocalTime.class, new Time(JsonField.Type.TEXT, ZonedDateTime::toLocalTime),
+            Duration.class, new Time(JsonField.Type.DURATION, time -> Duration.ofHours(time.getHour())));
 
     // As texts, these two are in the wrong order in a format that begins with the day, or has no padding
     private static final ZonedDateTime EARLIER = ZonedDateTime.parse("2026-12-31T09:30:00Z");
@@ -134,7 +133,8 @@ final class StateFields {
         FieldValue ifAbsent =
                 !hasDefault ? FieldValue.NULL : boxed == Boolean.class ? FieldValue.FALSE : FieldValue.of(0);
         Time time = TIMES.get(boxed);
-        Type strings = time != null ? time.type() : isNumber(boxed) ? Type.NUMBER : Type.TEXT;
+        JsonField.Type strings =
+                time != null ? time.type() : isNumber(boxed) ? JsonField.Type.NUMBER : JsonField.Type.TEXT;
         return new Found(new JsonField(steps, strings, constantsOf(boxed), ifAbsent), boxed);
     }
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,8 @@ public final class WrittenProperties {
                     @Override
                     public void property(BeanProperty property) {
                         // A member comes again for each of its aliases
-                        if (properties.stream().noneMatch(known -> known.getMember() == property.getMember())) {
+                        if (properties.stream()
+                                .noneMatch(known -> Objects.equals(known.getMember(), property.getMember()))) {
                             properties.add(property);
                         }
                     }
