@@ -40,7 +40,6 @@
     </scm>
 
     <modules>
-        <module>src/grid</module>
         <module>src/library</module>
         <module>src/center</module>
         <module>src/starter</module>

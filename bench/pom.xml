@@ -9,7 +9,7 @@
     <artifactId>dispatch-bench</artifactId>
     <version>0.1.0-SNAPSHOT</version>
     <name>Dispatch benchmark</name>
-    <description>Compares Dispatch with db-scheduler, DBOS, Apache Pekko and the scheduled executor of Hazelcast</description>
+    <description>Compares Dispatch with db-scheduler, DBOS and Apache Pekko</description>
     <licenses>
         <license>
             <name>Apache-2.0</name>
@@ -38,7 +38,6 @@
         <db-scheduler.version>16.7.1</db-scheduler.version>
         <dbos.version>1.1.0-m6</dbos.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
-        <httpclient.version>5.6.5</httpclient.version>
         <jackson.version>3.2.4</jackson.version>
         <!-- Jackson 3 uses the annotations of Jackson 2; Pekko depends on an older version -->
         <jackson-annotations.version>2.22</jackson-annotations.version>
@@ -76,24 +75,10 @@
         <!-- The plain jars that bench/run builds, because these modules are in no repository -->
         <dependency>
             <groupId>dev.dispatch</groupId>
-            <artifactId>dispatch-grid</artifactId>
-            <version>${project.version}</version>
-            <scope>system</scope>
-            <systemPath>${maven.multiModuleProjectDirectory}/src/grid/target/dispatch-grid-${project.version}.jar</systemPath>
-        </dependency>
-        <dependency>
-            <groupId>dev.dispatch</groupId>
             <artifactId>dispatch-core</artifactId>
             <version>${project.version}</version>
             <scope>system</scope>
             <systemPath>${maven.multiModuleProjectDirectory}/src/library/target/dispatch-core-${project.version}.jar</systemPath>
-        </dependency>
-        <dependency>
-            <groupId>dev.dispatch</groupId>
-            <artifactId>dispatch-center</artifactId>
-            <version>${project.version}</version>
-            <scope>system</scope>
-            <systemPath>${maven.multiModuleProjectDirectory}/src/center/target/dispatch.jar</systemPath>
         </dependency>
         <dependency>
             <groupId>org.apache.pekko</groupId>
@@ -173,11 +158,6 @@
             <version>${jackson.version}</version>
         </dependency>
         <dependency>
-            <groupId>org.apache.httpcomponents.client5</groupId>
-            <artifactId>httpclient5</artifactId>
-            <version>${httpclient.version}</version>
-        </dependency>
-        <dependency>
             <groupId>org.hdrhistogram</groupId>
             <artifactId>HdrHistogram</artifactId>
             <version>${hdrhistogram.version}</version>
@@ -249,12 +229,11 @@
                             <!-- Controls processes and networks as the tests do. By source, because bench/run compiles no tests -->
                             <compileSourceRoots>
                                 <root>${project.basedir}/src/main/java</root>
-                                <root>${maven.multiModuleProjectDirectory}/src/grid/src/test/java</root>
+                                <root>${maven.multiModuleProjectDirectory}/src/library/src/test/java</root>
                             </compileSourceRoots>
                             <includes>
                                 <include>dev/dispatch/bench/**/*.java</include>
                                 <include>dev/dispatch/testing/Network.java</include>
-                                <include>dev/dispatch/testing/Signals.java</include>
                             </includes>
                         </configuration>
                     </execution>

@@ -254,7 +254,7 @@ await() {
 run_test_class() {
   local module=$1 class_path=$1/target/test.classpath
   find_java
-  if [ ! -f "$class_path" ] || [ -n "$(find pom.xml {src/grid,"$module"}/{pom.xml,src} -newer "$class_path")" ]; then
+  if [ ! -f "$class_path" ] || [ -n "$(find pom.xml {src/library,"$module"}/{pom.xml,src} -newer "$class_path")" ]; then
     ./mvnw -q -ntp -pl "$module" -am -Dcyclonedx.skip=true test-compile dependency:build-classpath \
       -Dmdep.outputFile=target/test.classpath || die "the build failed"
     touch "$class_path"

@@ -12,11 +12,9 @@
     <packaging>pom</packaging>
 
     <modules>
-        <module>../src/grid</module>
         <module>../src/library</module>
         <module>../src/starter</module>
         <module>billing</module>
-        <module>heroes</module>
         <module>patterns</module>
         <module>site-watch</module>
     </modules>

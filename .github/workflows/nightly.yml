@@ -18,10 +18,6 @@ jobs:
   simulate:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        options: ["", "--store", "--workers"]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v6
@@ -29,7 +25,7 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: bin/simulate --for 1h ${{ matrix.options }}
+      - run: bin/simulate --for 1h
 
   interleave:
     runs-on: ubuntu-24.04

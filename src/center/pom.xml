@@ -26,7 +26,7 @@
     <dependencies>
         <dependency>
             <groupId>dev.dispatch</groupId>
-            <artifactId>dispatch-grid</artifactId>
+            <artifactId>dispatch-core</artifactId>
             <version>${project.version}</version>
         </dependency>
         <!-- Nothing logs through Log4j, but each start would initialize it for the loggers of Spring -->
@@ -127,7 +127,7 @@
 
         <dependency>
             <groupId>dev.dispatch</groupId>
-            <artifactId>dispatch-grid</artifactId>
+            <artifactId>dispatch-core</artifactId>
             <version>${project.version}</version>
             <type>test-jar</type>
             <scope>test</scope>

@@ -36,7 +36,7 @@
 
         <dependency>
             <groupId>dev.dispatch</groupId>
-            <artifactId>dispatch-grid</artifactId>
+            <artifactId>dispatch-core</artifactId>
             <version>${project.version}</version>
             <type>test-jar</type>
             <scope>test</scope>
@@ -94,7 +94,6 @@
                             <createDependencyReducedPom>${reduce.pom}</createDependencyReducedPom>
                             <artifactSet>
                                 <includes>
-                                    <include>${project.groupId}:dispatch-grid</include>
                                     <include>${project.groupId}:dispatch-core</include>
                                     <include>com.hazelcast:hazelcast</include>
                                 </includes>
@@ -142,13 +141,6 @@
                                         <!-- These need Jackson jr, and serve only Jet, which is off -->
                                         <exclude>com/hazelcast/jet/json/**</exclude>
                                         <exclude>META-INF/services/com.hazelcast.SerializerHook</exclude>
-                                    </excludes>
-                                </filter>
-                                <filter>
-                                    <artifact>${project.groupId}:dispatch-grid</artifact>
-                                    <excludes>
-                                        <exclude>META-INF/MANIFEST.MF</exclude>
-                                        <exclude>META-INF/LICENSE</exclude>
                                     </excludes>
                                 </filter>
                                 <filter>
@@ -209,9 +201,6 @@
                                 <configuration>
                                     <outputDirectory>${library.sources}</outputDirectory>
                                     <resources>
-                                        <resource>
-                                            <directory>${dispatch.root}/src/grid/src/main/java</directory>
-                                        </resource>
                                         <resource>
                                             <directory>${dispatch.root}/src/library/src/main/java</directory>
                                         </resource>

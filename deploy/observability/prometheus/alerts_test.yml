@@ -1,7 +1,6 @@
 # promtool test rules alerts_test.yml
 rule_files:
   - alerts.yml
-  - worker-alerts.yml
 evaluation_interval: 5s
 
 tests:
@@ -22,7 +21,7 @@ tests:
         values: 1x60
       - series: dispatch_store_safe{instance="a"}
         values: 1x60
-      - series: dispatch_heroes_rehomed_total{instance="a", reason="crash"}
+      - series: dispatch_centers_lost_total{instance="a"}
         values: 7x60
       - series: dispatch_heroes_rehomed_total{instance="a", reason="leave"}
         values: 0+1x60
@@ -77,11 +76,60 @@ tests:
           - exp_annotations:
               summary: No center answers
 
+  - name: service discovery drops the last center
+    interval: 5s
+    input_series:
+      - series: up{job="dispatch", instance="a"}
+        values: 1x11 stale
+      - series: dispatch_center{job="dispatch", instance="a"}
+        values: 1x11 stale
+    alert_rule_test:
+      - alertname: NoCenter
+        eval_time: 10m
+        exp_alerts:
+          - exp_annotations:
+              summary: No center answers
+
+  - name: a healthy application without centers raises no alert
+    interval: 5s
+    input_series:
+      - series: up{job="shop", instance="a"}
+        values: 1x60
+      - series: dispatch_store_safe{job="shop", instance="a"}
+        values: 1x60
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 5m
+
+  - name: a center that is late and has lost its store raises one alert for each trouble
+    interval: 5s
+    input_series:
+      - series: up{job="dispatch", instance="a"}
+        values: 1x130
+      - series: dispatch_center{job="dispatch", instance="a"}
+        values: 1x130
+      - series: dispatch_store_safe{job="dispatch", instance="a"}
+        values: 0x130
+      - series: dispatch_store_durable{job="dispatch", instance="a"}
+        values: 0x130
+      - series: dispatch_workers_lateness_max_seconds{job="dispatch", instance="a", kind="heroes"}
+        values: 30x130
+      - series: dispatch_turn_lateness_seconds_bucket{job="dispatch", instance="a", le="30"}
+        values: 0+100x130
+      - series: dispatch_turn_lateness_seconds_bucket{job="dispatch", instance="a", le="+Inf"}
+        values: 0+100x130
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="StoreNotSafe"}', value: 1}
+          - {labels: '{alertname="TurnsLate"}', value: 1}
+
   - name: other centers take over after a crash
     interval: 5s
     input_series:
-      - series: dispatch_heroes_rehomed_total{instance="a", reason="crash"}
-        values: 0x11 40x80
+      - series: dispatch_centers_lost_total{instance="a"}
+        values: 0x11 1x80
     alert_rule_test:
       - alertname: CenterLost
         eval_time: 55s
@@ -215,14 +263,12 @@ tests:
     input_series:
       - series: dispatch_store_safe{job="shop", instance="a"}
         values: 1x5 0x10 1x10
-      - series: dispatch_workers_running{job="shop", instance="a", kind="mails"}
-        values: 0x27
       - series: dispatch_store_safe{job="shop", instance="b"}
         values: 1x27
-      - series: dispatch_workers_running{job="shop", instance="b", kind="mails"}
-        values: 0x27
       - series: dispatch_store_safe{job="dispatch", instance="c"}
         values: 0x27
+      - series: dispatch_center{job="dispatch", instance="c"}
+        values: 1x27
     alert_rule_test:
       - alertname: WorkersNotStored
         eval_time: 50s
@@ -328,8 +374,6 @@ tests:
     interval: 1m
     input_series:
       - series: dispatch_store_safe{job="shop", instance="a"}
-        values: 0x5
-      - series: dispatch_workers_running{job="shop", instance="a", kind="mails"}
         values: 0x5
     alert_rule_test:
       - alertname: StoreNotSafe

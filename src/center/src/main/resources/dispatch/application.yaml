@@ -6,10 +6,25 @@ dispatch:
   store:
     type: ${dispatch.store:}
     # Without any setting of CenterProperties.Store, Spring would try to make one of the value of DISPATCH_STORE
-    accept-rules: false
+    retention: 30d
     url: ${spring.datasource.url:}
     username: ${spring.datasource.username:}
     password: ${spring.datasource.password:}
+  # A center has a page of its own
+  web.enabled: false
+  workers:
+    heroes:
+      # A turn has no effect beside its new state, and gives the same state if it is repeated
+      await-store: false
+      keep-ended: ${dispatch.store.retention}
+    batches:
+      max-retry-after: 2s
+      keep-ended: 0s
+    terminations:
+      max-retry-after: 2s
+      keep-ended: 1h
+      # 500 names of 64 characters, which JSON may escape with 12 bytes each
+      max-state: 400KB
 
 spring:
   application.name: Dispatch
@@ -32,10 +47,8 @@ spring:
   aop.auto: false
   # Only POST requests have forms
   mvc.formcontent.filter.enabled: false
-  # The API rejects unknown fields, and its bodies are small
+  # The API rejects unknown fields
   jackson:
-    factory.constraints.read.max-document-length: 8192
-    read.strict-duplicate-detection: true
     deserialization:
       fail-on-unknown-properties: true
       fail-on-trailing-tokens: true
@@ -66,6 +79,8 @@ server:
     additional-mime-types: application/problem+json, image/svg+xml, text/vnd.turbo-stream.html
 
 management:
+  # Patrol counts the turns of heroes, at a fraction of the cost
+  observations.enable.dispatch.turn: false
   # Only the web layer adds entries
   auditevents.enabled: false
   # Not for the JSON library that only the API description uses
@@ -110,30 +125,12 @@ logging:
     root: warn
     dev.dispatch: info
     # Logs the messages of Hazelcast's TcpIpJoiner, so it gets the root level
-    dev.dispatch.grid.member.internals.ReachabilityJoiner: warn
+    dev.dispatch.engine.member.internals.ReachabilityJoiner: warn
     # These log what a center expects and handles, often with a stack trace. LOGGING_HIDDEN=warn shows it
-    com.hazelcast.internal.server.tcp: ${logging.hidden:error} # each connection to a lost center; CenterLog logs one line
-    com.hazelcast.spi.impl.operationservice: ${logging.hidden:error} # each operation at a lost center
-    com.hazelcast.internal.partition.operation.PartitionStateOperation: ${logging.hidden:error} # updates that reach a joining center too early
-    com.hazelcast.internal.partition.InternalPartitionService: ${logging.hidden:error} # the same
-    com.hazelcast.internal.partition.operation.MigrationOperation: ${logging.hidden:error} # each migration to a center that is still rejoining
-    com.hazelcast.internal.partition.operation.MigrationRequestOperation: ${logging.hidden:error} # the same
-    com.hazelcast.internal.partition.impl.MigrationManagerImpl: ${logging.hidden:error} # each lost partition; LocalCenter logs one line
-    com.hazelcast.spi.impl.eventservice.impl.operations.RegistrationOperation: ${logging.hidden:error} # a listener meets a join, and registers again
-    com.hazelcast.map.impl.operation.MapClearExpiredOperation: ${logging.hidden:error} # expiry meets a migration, and runs again later
-    com.hazelcast.internal.partition.PartitionServiceProxy: ${logging.hidden:error} # a center leaves while BackupSafety asks it
-    com.hazelcast.internal.cluster.impl.MembershipManager: ${logging.hidden:error} # a center that left is suspected to be dead
-    com.hazelcast.internal.cluster.ClusterService: ${logging.hidden:error} # the oldest center leaves, or a split heals; MembershipEvents logs one line
-    com.hazelcast.internal.cluster.impl.operations.MergeClustersOp: ${logging.hidden:error} # a split heals
-    com.hazelcast.internal.cluster.impl.MulticastService: ${logging.hidden:error} # each search without a network
-    com.hazelcast.instance.impl.Node: ${logging.hidden:error} # other centers of this machine use the first ports
+    com.hazelcast: ${logging.hidden:off} # each connection and operation at a lost center; the library logs one line
     dev.dispatch.center.web.ProblemDetailsHandler: ${logging.hidden:error} # each client that ends or stalls while it sends JSON
     org.springframework.web.socket.messaging.SubProtocolWebSocketHandler: ${logging.hidden:error} # each viewer that does not keep up
     org.springframework.boot.web.server.servlet.context: ${logging.hidden:error} # repeats the report of a failed start
-    com.hazelcast.spi.impl.operationservice.impl.operations.PartitionIteratingOperation: ${logging.hidden:off} # a removed center asks
-    com.hazelcast.internal.cluster.impl.operations.LockClusterStateOp: ${logging.hidden:off} # two centers try to heal the same split
-    com.hazelcast.spi.impl.proxyservice.impl.operations.PostJoinProxyOperation: ${logging.hidden:off} # a center is stopped while it joins
-    com.hazelcast.security: ${logging.hidden:off} # a cluster does not admit a center; MemberStarter logs one line
     org.springframework.web.servlet.PageNotFound: ${logging.hidden:off} # bad requests; the client gets the error
     org.springframework.web.socket.messaging.StompSubProtocolHandler: ${logging.hidden:off} # the same
     org.sqlite: ${logging.hidden:off} # its library cannot be loaded; Connections refuses the start in one line

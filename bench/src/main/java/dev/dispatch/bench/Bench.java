@@ -84,10 +84,12 @@ public final class Bench implements Callable<Integer> {
         }
         List<Scenario> scenarios = options.scenarios();
         List<String> peers = options.peers();
+        List<Path> checkouts = options.checkouts();
         int repeat = options.repeat(scenarios.get(0).defaultRepeat());
         Duration window = options.window(scenarios.get(0).defaultWindow());
         JvmOptions centerOptions = options.centerOptions(project);
 
+        checkouts.forEach(Bench::build);
         Ports.requireFree();
         Map<String, String> environment = Environment.of(project, centerOptions, options.peerOptions());
         environment.put("windows", "%d of %d s".formatted(repeat, window.toSeconds()));
@@ -96,6 +98,7 @@ public final class Bench implements Callable<Integer> {
         Consumer<String> progress = this::log;
         BenchContext context = new BenchContext(
                 project,
+                checkouts.isEmpty() ? List.of(project) : checkouts,
                 output,
                 new Http(),
                 progress,
@@ -138,10 +141,12 @@ public final class Bench implements Callable<Integer> {
         }
     }
 
-    /** Runs the command that builds a checkout, and shows its output. */
-    static void build(Path checkout, ProcessBuilder command) {
+    /** Builds the center of a checkout, and shows the output. */
+    private static void build(Path checkout) {
         try {
-            Process build = command.inheritIO().start();
+            Process build = new ProcessBuilder(checkout.resolve("bin/build").toString())
+                    .inheritIO()
+                    .start();
             if (build.waitFor() != 0) {
                 throw new BenchException("%s cannot be built".formatted(checkout));
             }

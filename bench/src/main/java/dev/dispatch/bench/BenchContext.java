@@ -9,9 +9,12 @@ import dev.dispatch.bench.cluster.HeroCreation;
 import dev.dispatch.bench.cluster.Http;
 import dev.dispatch.bench.cluster.JvmOptions;
 import dev.dispatch.bench.cluster.SystemUnderTest;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -23,6 +26,7 @@ import java.util.function.Supplier;
  * The settings of a run, and what all scenarios use to measure.
  *
  * @param project the root folder of the checkout to measure
+ * @param checkouts the root folders of the centers that {@link #alternate} compares
  * @param output folder for results and logs
  * @param progress receives lines about the progress
  * @param sizes instead of those of the scenarios; may be empty
@@ -34,6 +38,7 @@ import java.util.function.Supplier;
  */
 record BenchContext(
         Path project,
+        List<Path> checkouts,
         Path output,
         Http http,
         Consumer<String> progress,
@@ -50,6 +55,7 @@ record BenchContext(
     BenchContext withRepeat(int times) {
         return new BenchContext(
                 project,
+                checkouts,
                 output,
                 http,
                 progress,
@@ -83,8 +89,18 @@ record BenchContext(
         return DispatchCenters.ofImmortalHeroes(project, centerOptions);
     }
 
-    DispatchCenters mortalCenters() {
-        return DispatchCenters.ofMortalHeroes(project, centerOptions);
+    /** The centers of a checkout, with a new SQLite file. */
+    DispatchCenters immortalCentersWithStore(Path checkout) {
+        Path file = logs().toAbsolutePath().resolve("store.db");
+        try {
+            for (String part : List.of("", "-wal", "-shm")) {
+                Files.deleteIfExists(Path.of(file + part));
+            }
+        } catch (IOException e) {
+            throw new BenchException("cannot delete " + file, e);
+        }
+        return DispatchCenters.ofImmortalHeroes(checkout, centerOptions)
+                .with(Map.of("DISPATCH_STORE", "sqlite", "DISPATCH_STORE_FILE", file.toString()));
     }
 
     Path logs() {
@@ -130,6 +146,29 @@ record BenchContext(
             runs.add(measurements);
         }
         return Row.ofRuns(labels, runs);
+    }
+
+    /**
+     * Repeats a measurement, and returns a row for each checkout. They take turns, because the machine's speed drifts.
+     */
+    List<Row> alternate(Map<String, String> labels, Function<Path, Measurements> measurement) {
+        Map<Path, List<Measurements>> runs = new LinkedHashMap<>();
+        Map<Path, Row> rows = new LinkedHashMap<>();
+        for (int run = 0; run < repeat; run++) {
+            for (Path checkout : checkouts) {
+                List<Measurements> own = runs.computeIfAbsent(checkout, key -> new ArrayList<>());
+                if (own.size() == run) { // a failed run ends the row
+                    Map<String, String> all = Row.labels("build", Environment.commit(checkout));
+                    all.putAll(labels);
+                    rows.put(checkout, attempt(all, () -> {
+                        own.add(measurement.apply(checkout));
+                        log(all, own.get(own.size() - 1));
+                        return Row.ofRuns(all, own);
+                    }));
+                }
+            }
+        }
+        return List.copyOf(rows.values());
     }
 
     /** Returns the measured row, or a failed one with the reason. */

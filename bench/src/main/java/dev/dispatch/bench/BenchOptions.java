@@ -2,6 +2,7 @@ package dev.dispatch.bench;
 
 import dev.dispatch.bench.cluster.JvmOptions;
 import dev.dispatch.bench.cluster.PeerSystem;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ final class BenchOptions {
             arity = "0..*",
             paramLabel = "SCENARIO",
             description =
-                    "Scenarios to run: start, idle, steady, create, failover, store, read or live; default: all of these. Or workers, messages, hero-growth, footprint, faults, restart or rolling; one row of rolling is rolling-restart or rolling-drain.")
+                    "Scenarios to run. Of centers: start, steady, failover, batch or live; default: all of these. Of the library: workers, messages, footprint or restart.")
     private List<String> names = new ArrayList<>();
 
     @Option(
@@ -41,18 +42,26 @@ final class BenchOptions {
             split = ",",
             paramLabel = "PEER",
             description =
-                    "Systems to measure; default: all. In steady, beside dispatch: pekko, scheduler. In workers: dispatch, db-scheduler, dbos."
+                    "Systems to measure; default: all. In steady, beside dispatch: pekko. In workers: dispatch, db-scheduler, dbos."
                             + " In workers, the systems run in the given order."
                             + " If the speed of the machine drifts, alternate them: dispatch,dbos,dispatch,dbos."
                             + " In messages: dispatch, pipelined (a kind with @Pipelined), rows (plain rows in PostgreSQL).")
     private List<String> peers = new ArrayList<>();
+
+    @Option(
+            names = "--checkouts",
+            split = ",",
+            paramLabel = "FOLDER",
+            description =
+                    "Checkouts whose centers take turns in start, failover and batch, such as .,../before; default: this one.")
+    private List<Path> checkouts = new ArrayList<>();
 
     @Mixin
     private final WorkerOptions workers = new WorkerOptions();
 
     @Option(
             names = "--repeat",
-            description = "Number of measurements, or of rounds in messages; default: 3; 20 in restart and rolling.")
+            description = "Number of measurements, or of rounds in messages; default: 3; 1 in batch; 20 in restart.")
     private @Nullable Integer repeat;
 
     @Option(
@@ -71,7 +80,7 @@ final class BenchOptions {
             names = "--peer-java-opts",
             paramLabel = "OPTIONS",
             defaultValue = "",
-            description = "JVM options of pekko and scheduler; default: none.")
+            description = "JVM options of pekko; default: none.")
     private String peerJavaOptions = "";
 
     @Option(
@@ -80,9 +89,7 @@ final class BenchOptions {
             description = "Heap of each process whose options have no -Xmx; default: ${DEFAULT-VALUE}.")
     private String heap = "1g";
 
-    @Option(
-            names = "--seed",
-            description = "Seed of the order of faults; their timing still varies; default: another one each time.")
+    @Option(names = "--seed", description = "Seed of the pauses in restart; default: another one each time.")
     private long seed = new Random().nextLong();
 
     @Option(
@@ -139,6 +146,16 @@ final class BenchOptions {
         return javaOptions.isBlank()
                 ? JvmOptions.ofCenter(project).withHeap(heap)
                 : JvmOptions.of(javaOptions).withDefaultHeap(heap);
+    }
+
+    /** The chosen checkouts as absolute paths; empty if none is chosen. */
+    List<Path> checkouts() {
+        for (Path checkout : checkouts) {
+            if (!Files.exists(checkout.resolve("bin/build"))) {
+                throw new UsageException("--checkouts: %s is no checkout of Dispatch".formatted(checkout));
+            }
+        }
+        return checkouts.stream().map(each -> each.toAbsolutePath().normalize()).toList();
     }
 
     JvmOptions peerOptions() {

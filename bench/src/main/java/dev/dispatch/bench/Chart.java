@@ -22,8 +22,7 @@ record Chart(String scenario, String group, String label, List<Column> columns) 
                     "workers",
                     "system",
                     List.of(Column.TURNS, Column.JVMS, Column.DATABASE, Column.LATE)),
-            new Chart("growth", "workers", "instances", List.of(Column.TURNS, Column.BUSIEST)),
-            new Chart(GrowthScenario.NAME, "heroes", "instances", List.of(Column.TURNS, Column.BUSIEST)));
+            new Chart("growth", "workers", "instances", List.of(Column.TURNS, Column.BUSIEST)));
 
     private static final int WIDTH = 850;
     private static final int MARGIN = 16;

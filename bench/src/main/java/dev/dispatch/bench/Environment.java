@@ -42,7 +42,7 @@ final class Environment {
         facts.put("Dispatch", commit(project));
 
         facts.put("JVM options", centers.toString());
-        facts.put("JVM options of pekko and scheduler", peers.toString());
+        facts.put("JVM options of pekko", peers.toString());
         return facts;
     }
 

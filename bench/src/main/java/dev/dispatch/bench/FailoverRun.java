@@ -2,74 +2,73 @@ package dev.dispatch.bench;
 
 import dev.dispatch.bench.cluster.BackupSafetyPoll;
 import dev.dispatch.bench.cluster.Cluster;
-import dev.dispatch.bench.cluster.Http;
 import dev.dispatch.bench.cluster.Node;
+import dev.dispatch.bench.cluster.Snapshot;
 import dev.dispatch.bench.cluster.Wait;
+import dev.dispatch.bench.cluster.Window;
 import java.time.Duration;
+import java.util.List;
 
-/** One shutdown of a center and its restart. */
-final class FailoverRun {
+/** One run of the {@link FailoverScenario}, on a cluster that has its heroes. The first center always survives. */
+record FailoverRun(Cluster cluster, Size size) {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    private final Cluster cluster;
-    private final Http http;
-    private final int victim;
-    private final Size size;
-    private final Node observer;
+    /** How many centers end, and how. */
+    enum Fault {
+        KILL(ShutdownKind.KILL, 1),
+        KILL_TWO(ShutdownKind.KILL, 2),
+        STOP(ShutdownKind.STOP, 1);
 
-    FailoverRun(Cluster cluster, int victim, Size size) {
-        this.cluster = cluster;
-        this.http = cluster.http();
-        this.victim = victim;
-        this.size = size;
-        this.observer = cluster.nodesExcept(victim).get(0);
+        private final ShutdownKind kind;
+        private final int victims;
+
+        Fault(ShutdownKind kind, int victims) {
+            this.kind = kind;
+            this.victims = victims;
+        }
+
+        @Override
+        public String toString() {
+            return kind + " of " + victims;
+        }
     }
 
-    Measurements run(ShutdownKind kind) {
-        new BackupSafetyPoll(http, observer, Cluster.NODES).secondsUntilSafe(System.nanoTime(), LIMIT);
-        return shutDown(kind).and(restart());
-    }
-
-    private Measurements shutDown(ShutdownKind kind) {
-        HeroSample before = HeroSample.take(http, observer, victim);
-        Node node = cluster.nodes().get(victim);
-        TurnDelays delays = new TurnDelays(cluster);
-
-        long start = System.nanoTime();
-        kind.shutDown(node);
-        node.awaitEnd(LIMIT);
-        double end = Wait.secondsSince(start);
-        double safe = new BackupSafetyPoll(http, observer, Cluster.NODES - 1).secondsUntilSafe(start, LIMIT);
-        // By then every hero must have taken a turn
-        Wait.sleepUntil(start + Cluster.TURN_INTERVAL.multipliedBy(2).toNanos());
-        double latest = delays.longestSeconds();
-        HeroSample after = before.retake(http, observer);
+    Measurements before(Duration time) {
+        Window window = cluster.measure(time);
         return new Measurements()
-                .with("latest", latest)
-                .and(after.errorsSince(before))
-                .with("safe", safe)
-                .with("end", end);
+                .with("share", window.turnsPerSecond() * Cluster.TURN_INTERVAL.toSeconds() / size.heroes())
+                .with("p99", window.latenessMillis(0.99))
+                .with("cores", window.cores());
     }
 
-    private Measurements restart() {
-        TurnDelays delays = new TurnDelays(cluster);
-        long start = System.nanoTime();
-        Node node = cluster.restart(victim);
-        cluster.awaitReady(node);
-        double ready = Wait.secondsSince(start);
-        double share = (double) size.heroes() / Cluster.NODES;
-        // The center owns a third of the partitions, which hold a third of the heroes only on average
-        double enough = 0.9 * share - 2 * Math.sqrt(share);
-        Wait.until(
-                node.name() + " has its share of the heroes",
-                LIMIT,
-                () -> cluster.scrape(node).total("dispatch_heroes") >= enough);
-        double shared = Wait.secondsSince(start);
-        new BackupSafetyPoll(http, observer, Cluster.NODES).secondsUntilSafe(start, LIMIT);
+    Measurements after(Fault fault) {
+        List<Node> survivors = cluster.nodes().subList(0, Cluster.NODES - fault.victims);
+        List<Node> victims = cluster.nodes().subList(survivors.size(), Cluster.NODES);
+        Node observer = survivors.get(0);
+        HeroSample sample = HeroSample.take(cluster.http(), observer, 1);
+        // The work of taking the sample must not delay the turns that count
         Wait.sleep(Cluster.TURN_INTERVAL);
+        new BackupSafetyPoll(cluster.http(), observer, Cluster.NODES).secondsUntilSafe(System.nanoTime(), LIMIT);
+        Snapshot from = cluster.snapshot(survivors);
+
+        long start = System.nanoTime();
+        victims.forEach(fault.kind::shutDown);
+        victims.forEach(victim -> victim.awaitEnd(LIMIT));
+        double safe = new BackupSafetyPoll(cluster.http(), observer, survivors.size()).secondsUntilSafe(start, LIMIT);
+        Wait.until("a center has reported its takeover", LIMIT, () -> gapSeconds(survivors) > 0);
+        Wait.sleep(Cluster.TURN_INTERVAL); // by then, every hero has taken a turn
+
         return new Measurements()
-                .with("ready", ready)
-                .with("share", shared)
-                .with("joinLatest", delays.longestSeconds());
+                .with("latest", new Window(from, cluster.snapshot(survivors)).maxLatenessMillis() / 1e3)
+                .with("gap", gapSeconds(survivors))
+                .with("safe", safe)
+                .and(sample.retake(cluster.http(), observer).errorsSince(sample));
+    }
+
+    private double gapSeconds(List<Node> survivors) {
+        return survivors.stream()
+                .mapToDouble(node -> cluster.scrape(node).total("dispatch_takeover_gap_seconds"))
+                .max()
+                .orElseThrow();
     }
 }

@@ -84,9 +84,6 @@ record HeroSample(long total, List<Integer> pages, Map<String, HeroState> heroes
                         found.stream()
                                 .filter(hero -> hero.turns() < before.turnsOf(hero))
                                 .count())
-                .with(
-                        "wrong",
-                        found.stream().filter(hero -> !hero.hasExactTurns()).count())
                 .with("overdue", found.stream().filter(HeroState::isOverdue).count());
     }
 

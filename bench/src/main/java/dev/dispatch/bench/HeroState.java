@@ -1,6 +1,5 @@
 package dev.dispatch.bench;
 
-import dev.dispatch.bench.cluster.Cluster;
 import java.time.Duration;
 import java.time.Instant;
 import tools.jackson.databind.JsonNode;
@@ -10,7 +9,7 @@ import tools.jackson.databind.JsonNode;
  *
  * @param requestedAt time of the request
  */
-record HeroState(String name, int turns, Instant nextTurnAt, Instant enlistedAt, Instant requestedAt) {
+record HeroState(String name, int turns, Instant nextTurnAt, Instant requestedAt) {
     private static final Duration TOLERANCE = Duration.ofSeconds(1);
 
     static HeroState of(JsonNode json, Instant requestedAt) {
@@ -18,17 +17,7 @@ record HeroState(String name, int turns, Instant nextTurnAt, Instant enlistedAt,
                 json.path("name").asString(),
                 json.path("turns").asInt(),
                 Instant.parse(json.path("nextTurnAt").asString()),
-                Instant.parse(json.path("enlistedAt").asString()),
                 requestedAt);
-    }
-
-    /**
-     * Whether each turn counts exactly once: only a turn moves the deadline, by one interval. The first deadline is
-     * rounded down by less than an eighth of an interval.
-     */
-    boolean hasExactTurns() {
-        Instant due = enlistedAt.plus(Cluster.TURN_INTERVAL.multipliedBy(turns + 1L));
-        return !nextTurnAt.isAfter(due) && nextTurnAt.isAfter(due.minus(Cluster.TURN_INTERVAL.dividedBy(8)));
     }
 
     boolean isOverdue() {

@@ -35,7 +35,7 @@ final class LiveScenario extends Scenario {
                     Wait.sleep(context.scaled(WARM_UP));
                     Row without =
                             context.repeat(Row.labels("heroes", size, "viewers", 0), () -> cost(context, cluster));
-                    Viewers viewers = new Viewers(cluster, VIEWERS);
+                    Viewers viewers = new Viewers(cluster, VIEWERS, "size=50");
                     Wait.sleep(context.scaled(WARM_UP));
                     return List.of(
                             without,

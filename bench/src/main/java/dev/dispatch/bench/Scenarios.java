@@ -1,6 +1,5 @@
 package dev.dispatch.bench;
 
-import dev.dispatch.bench.RollingScenario.Change;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,24 +15,10 @@ final class Scenarios {
 
     /** In the order in which they run. */
     static final List<Scenario> ALL = List.of(
-            new StartScenario(),
-            new IdleScenario(),
-            new SteadyScenario(),
-            new CreateScenario(),
-            new FailoverScenario(),
-            new StoreScenario(),
-            new ReadScenario(),
-            new LiveScenario());
+            new StartScenario(), new SteadyScenario(), new FailoverScenario(), new BatchScenario(), new LiveScenario());
 
     /** Those that run only if they are named. */
-    private static final List<Scenario> SPECIAL = List.of(
-            new GrowthScenario(),
-            new FaultScenario(),
-            new FootprintScenario(),
-            new RestartScenario(),
-            new RollingScenario("rolling", Change.values()),
-            new RollingScenario("rolling-restart", Change.RESTART),
-            new RollingScenario("rolling-drain", Change.DRAIN));
+    private static final List<Scenario> SPECIAL = List.of(new FootprintScenario(), new RestartScenario());
 
     private Scenarios() {}
 

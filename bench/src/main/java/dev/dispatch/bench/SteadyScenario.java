@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Measures turns of immortal heroes, on Dispatch and its peers. */
+/** Measures turns of immortal heroes, on Dispatch and on Pekko. */
 final class SteadyScenario extends Scenario {
     // With fewer heroes, other heap growth dominates
     private static final long MIN_HEROES_FOR_BYTES = 10_000;
@@ -34,20 +34,18 @@ final class SteadyScenario extends Scenario {
                                         new Column("termination", "termination s", 1)))
                         .toList(),
                 WarmUp.RULE,
-                "A system keeps up if its share is 1 and it leaves cores free. Lateness is not compared, because the metric of a center omits the queue and the execution.",
+                "A system keeps up if its share is 1 and it leaves cores free.",
                 "Cores and CPU: sum of the three processes. Resident memory and heap: the largest process.",
                 "Heap bytes per hero: growth of all three heaps after full collections, divided by the heroes; for Dispatch"
                         + " this includes one backup of each hero.",
-                "Termination: one call that ends all heroes, with its retries after a 503. The peers have none.",
-                "Pekko does not replicate turns and, without a journal, loses the state in a crash.",
-                "The scheduled executor replicates each run, at least once: it repeats a run that is in progress when its"
-                        + " partition moves.");
+                "Termination: one call that ends all heroes, with its retries after a 503. Pekko has none.",
+                "Pekko does not replicate turns and, without a journal, loses the state in a crash.");
     }
 
     @Override
     List<Row> rows(BenchContext context) {
         List<Row> rows = new ArrayList<>();
-        for (Size size : context.sizes(List.of(Size.TWENTY_THOUSAND, Size.TWO_HUNDRED_THOUSAND, Size.ONE_MILLION))) {
+        for (Size size : context.sizes(List.of(Size.TWENTY_THOUSAND, Size.TWO_HUNDRED_THOUSAND))) {
             Stream.concat(
                             Stream.of(context.immortalCenters().measurable()),
                             context.peers(PeerSystem.NAMES).stream()

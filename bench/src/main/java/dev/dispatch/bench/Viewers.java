@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Viewers of the live page of the first center, over STOMP with compressed pushes. They stay until the center ends. */
 final class Viewers {
-    private static final List<String> TOPICS = List.of("centers", "charts", "takeover", "events", "heroes?size=50");
+    private static final List<String> TOPICS = List.of("centers", "charts", "takeover", "events");
 
     /** How many viewers decompress what they receive. */
     private static final int READERS = 50;
@@ -45,8 +46,11 @@ final class Viewers {
     /** A hero that was just enlisted, and the viewers that have received it. */
     private record Change(String name, long sentAt, Set<Viewer> receivedBy) {}
 
-    Viewers(Cluster cluster, int count) {
+    /** @param view the query of the list of heroes, such as {@code size=50} */
+    Viewers(Cluster cluster, int count, String view) {
         this.cluster = cluster;
+        List<String> topics =
+                Stream.concat(TOPICS.stream(), Stream.of("heroes?" + view)).toList();
         URI uri = URI.create(cluster.node(0).uri("/ws").toString().replace("http:", "ws:"));
         for (int viewer = 0; viewer < count; viewer++) {
             WebSocket.Builder builder =
@@ -55,10 +59,10 @@ final class Viewers {
             WebSocket socket = builder.buildAsync(uri, listener).join();
             send(socket, "CONNECT\naccept-version:1.2\nhost:localhost\nheart-beat:0,1000");
             listener.connected.join();
-            TOPICS.forEach(topic -> send(
+            topics.forEach(topic -> send(
                     socket,
                     "SUBSCRIBE\nid:sub-%d\ndestination:/topic/%s\naccept-encoding:gzip"
-                            .formatted(TOPICS.indexOf(topic), topic)));
+                            .formatted(topics.indexOf(topic), topic)));
         }
         Wait.until("all viewers are live", Duration.ofMinutes(1), () -> live.size() == count);
     }
@@ -85,7 +89,15 @@ final class Viewers {
             missed += READERS - change.receivedBy.size();
             Wait.sleep(Duration.ofMillis(pauses.nextInt(MAX_PAUSE_MILLIS)));
         }
-        return LoadGenerator.percentiles(micros).with("unseen", missed).with("live", live.size());
+        return new Measurements()
+                .with("p50", millisAt(50))
+                .with("p99", millisAt(99))
+                .with("unseen", missed)
+                .with("live", live.size());
+    }
+
+    private double millisAt(double percentile) {
+        return micros.getTotalCount() == 0 ? Double.NaN : micros.getValueAtPercentile(percentile) / 1e3;
     }
 
     private final class Viewer implements WebSocket.Listener {

@@ -47,8 +47,8 @@ final class WorkerOptions {
             paramLabel = "NAME=CLASSPATH",
             description =
                     "A build of Dispatch with its libraries, for workers, messages, footprint and restart. Repeat it to compare builds, such as"
-                            + " --dispatch 'now=src/library/target/*:target/center/lib/*'"
-                            + " --dispatch 'before=../before/src/library/target/*:../before/target/center/lib/*'; default: the first of these.")
+                            + " --dispatch 'now=target/center/lib/*'"
+                            + " --dispatch 'before=../before/target/center/lib/*'; default: the first of these.")
     private Map<String, String> builds = new LinkedHashMap<>();
 
     @Option(
@@ -134,7 +134,7 @@ final class WorkerOptions {
 
     /** The class paths of Dispatch, by name. */
     Map<String, String> builds(Path project) {
-        String own = project + "/src/library/target/*:" + project + "/target/center/lib/*";
+        String own = project + "/target/center/lib/*";
         return builds.isEmpty() ? Map.of(Environment.commit(project), own) : builds;
     }
 

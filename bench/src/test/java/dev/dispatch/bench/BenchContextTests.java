@@ -26,6 +26,7 @@ class BenchContextTests {
     private BenchContext context(List<Size> sizes, List<String> peers) {
         return new BenchContext(
                 Path.of(""),
+                List.of(Path.of("now"), Path.of("before")),
                 Path.of(""),
                 new Http(),
                 logged::add,
@@ -82,5 +83,22 @@ class BenchContextTests {
 
         assertThat(context.sizes(defaults)).isEqualTo(defaults);
         assertThat(context(requested).sizes(defaults)).isEqualTo(requested);
+    }
+
+    @Test
+    void checkoutsTakeTurnsUntilOneFails() {
+        List<String> order = new ArrayList<>();
+
+        List<Row> rows = context.alternate(LABELS, checkout -> {
+            order.add(checkout.toString());
+            if (order.size() == 4) {
+                throw new BenchException("it has ended");
+            }
+            return new Measurements().with("run", (long) order.size());
+        });
+
+        assertThat(order).containsExactly("now", "before", "now", "before", "now");
+        assertThat(rows).extracting(Row::note).containsExactly("", "it has ended");
+        assertThat(rows.get(0).measurements().values()).containsEntry("run", 3.0);
     }
 }

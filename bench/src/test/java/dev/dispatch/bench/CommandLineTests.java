@@ -45,6 +45,7 @@ class CommandLineTests {
         "messages --instances=0, must be from 1 to 5",
         "messages --instances=6, must be from 1 to 5",
         "--redraw --output=nowhere, does not exist",
+        "start --checkouts=nowhere, is no checkout of Dispatch",
         "--window=soon, is no duration",
         "--nonsense, --nonsense",
     })

@@ -19,7 +19,7 @@ class HeroSampleTests {
 
     private static HeroState hero(String name, int turns) {
         Instant nextTurnAt = ENLISTED_AT.plus(Cluster.TURN_INTERVAL.multipliedBy(turns + 1L));
-        return new HeroState(name, turns, nextTurnAt, ENLISTED_AT, nextTurnAt);
+        return new HeroState(name, turns, nextTurnAt, nextTurnAt);
     }
 
     private static HeroSample sample(long total, HeroState... heroes) {
@@ -32,21 +32,19 @@ class HeroSampleTests {
         HeroSample after = sample(100, hero("Ada", 4), hero("Bob", 5), hero("Cleo", 3), hero("Dan", 4));
 
         assertThat(after.errorsSince(before).values())
-                .isEqualTo(Map.of("sample", 4.0, "lost", 0.0, "wentBack", 0.0, "wrong", 0.0, "overdue", 0.0));
+                .isEqualTo(Map.of("sample", 4.0, "lost", 0.0, "wentBack", 0.0, "overdue", 0.0));
     }
 
     @Test
     void countsErrors() {
-        HeroState ada = hero("Ada", 5);
-        HeroState doubled = new HeroState("Ada", 6, ada.nextTurnAt(), ENLISTED_AT, ada.nextTurnAt());
         HeroState bob = hero("Bob", 4);
-        HeroState late = new HeroState(
-                "Bob", 4, bob.nextTurnAt(), ENLISTED_AT, bob.nextTurnAt().plus(Duration.ofSeconds(2)));
+        HeroState late =
+                new HeroState("Bob", 4, bob.nextTurnAt(), bob.nextTurnAt().plus(Duration.ofSeconds(2)));
 
-        assertThat(sample(100, doubled, late, hero("Cleo", 2))
+        assertThat(sample(100, hero("Ada", 5), late, hero("Cleo", 2))
                         .errorsSince(before)
                         .values())
-                .isEqualTo(Map.of("sample", 4.0, "lost", 1.0, "wentBack", 1.0, "wrong", 1.0, "overdue", 1.0));
+                .isEqualTo(Map.of("sample", 4.0, "lost", 1.0, "wentBack", 1.0, "overdue", 1.0));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package dev.dispatch;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -7,6 +9,7 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
+import com.tngtech.archunit.lang.ArchRule;
 import dev.dispatch.testing.ArchitectureRules;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +24,10 @@ class ArchitectureTest {
     /** Our packages from the bottom up; each may depend on those above its line, except as {@link #HIDDEN} says. */
     private static final List<String> BOTTOM_UP = List.of(
             "center.settings",
-            "center.superhero",
-            "center.superhero.roster",
             "center.cluster",
+            "center.superhero",
             "center.superhero.registry",
             "center.store",
-            "center.superhero.patrol",
             "center.feed",
             "center.superhero.page.history",
             "center.web",
@@ -39,7 +40,7 @@ class ArchitectureTest {
 
     /** What packages further up may not depend on, with the only packages that may. */
     private static final Map<String, Set<String>> HIDDEN = Map.of(
-            "center.superhero.patrol", Set.of("center.operations"),
+            "center.store", Set.of(),
             "center.superhero.page.history",
                     Set.of("center.superhero.page", "center.superhero.page.live", "center.operations"),
             "center.web.api", Set.of(),
@@ -49,6 +50,17 @@ class ArchitectureTest {
     static void dependenciesPointOneWay(JavaClasses classes) {
         ArchitectureRules.checkOrder(classes, BOTTOM_UP, HIDDEN);
     }
+
+    /** A center is an application like any other, except for its hook and the settings that it shares. */
+    @ArchTest
+    static final ArchRule centerUsesOnlyTheApiAndTheHookOfTheLibrary = classes()
+            .should()
+            .onlyDependOnClassesThat(resideOutsideOfPackage("dev.dispatch..")
+                    .or(resideInAnyPackage(
+                            "dev.dispatch.center..",
+                            "dev.dispatch.worker",
+                            "dev.dispatch.hook",
+                            "dev.dispatch.settings")));
 
     @ArchTest
     static final ArchTests shared = ArchTests.in(ArchitectureRules.class);

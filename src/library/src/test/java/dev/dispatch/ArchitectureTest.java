@@ -36,7 +36,7 @@ class ArchitectureTest {
 
     /** Our packages from the bottom up; each may depend on those above its line, except as {@link #HIDDEN} says. */
     private static final List<String> BOTTOM_UP = List.of(
-            "grid.roster",
+            "engine.model.roster",
             "engine.model.mailbox",
             "engine.model.history",
             "engine.model.value",
@@ -45,22 +45,21 @@ class ArchitectureTest {
             "engine.model",
             "engine.model.schedule",
             "worker",
-            "grid.time",
-            "grid.settings",
-            "grid.metrics",
-            "grid.member.tls",
-            "grid.member.network",
-            "grid.member.internals",
-            "grid.member",
-            "grid.member.transport",
-            "grid.cluster.checks",
-            "grid.cluster",
-            "grid.registry",
-            "grid.sql.session",
-            "grid.sql",
-            "grid.sql.dialect",
-            "grid.sql.pool",
-            "grid.store",
+            "engine.time",
+            "settings",
+            "engine.metrics",
+            "engine.member.tls",
+            "engine.member.network",
+            "engine.member.internals",
+            "engine.member",
+            "engine.member.transport",
+            "engine.instances.checks",
+            "engine.instances",
+            "engine.sql.session",
+            "engine.sql",
+            "engine.sql.dialect",
+            "engine.sql.pool",
+            "hook",
             "engine.settings",
             "engine.state.exact",
             "engine.state.check",
@@ -125,7 +124,7 @@ class ArchitectureTest {
     @ArchTest
     static void gridAndLibraryKnowNoHero(JavaClasses unused) throws IOException {
         Pattern words = Pattern.compile("(?i)hero|patrol|CITY_NAME");
-        try (Stream<Path> grid = Files.walk(Path.of("src/grid/src/main/java"));
+        try (Stream<Path> grid = Files.walk(Path.of("src/library/src/main/java"));
                 Stream<Path> library = Files.walk(Path.of("src/library/src/main/java"))) {
             assertThat(Stream.concat(grid, library)
                             .filter(Files::isRegularFile)
@@ -181,6 +180,30 @@ class ArchitectureTest {
     static void dependenciesPointOneWay(JavaClasses classes) {
         ArchitectureRules.checkOrder(classes, BOTTOM_UP, HIDDEN, TestWorkers.class, AutoConfigureTestWorkers.class);
     }
+
+    @ArchTest
+    static final ArchRule rostersArePlainJava = classes()
+            .that()
+            .resideInAnyPackage(
+                    "dev.dispatch.engine.model.roster",
+                    "dev.dispatch.engine.model.history",
+                    "dev.dispatch.engine.model.mailbox",
+                    "dev.dispatch.engine.model.value",
+                    "dev.dispatch.engine.model.memory",
+                    "dev.dispatch.engine.model.storeless",
+                    "dev.dispatch.engine.model")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "java..",
+                    "org.jspecify..",
+                    "dev.dispatch.engine.model.roster",
+                    "dev.dispatch.engine.model.history",
+                    "dev.dispatch.engine.model.mailbox",
+                    "dev.dispatch.engine.model.value",
+                    "dev.dispatch.engine.model.memory",
+                    "dev.dispatch.engine.model.storeless",
+                    "dev.dispatch.engine.model");
 
     @ArchTest
     static final ArchTests shared = ArchTests.in(ArchitectureRules.class);

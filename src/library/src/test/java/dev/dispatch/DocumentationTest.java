@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.settings.LibrarySetting;
 import dev.dispatch.engine.settings.WorkerSettings;
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.settings.DispatchProperties;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -149,6 +149,15 @@ class DocumentationTest {
                 .isEmpty();
     }
 
+    /** {@link DocumentedExamplesTest} cannot compile this example, because it needs the classes of the center. */
+    @Test
+    void readmeShowsThePresentWorkerOfHeroes() {
+        String worker = read(ROOT.resolve("src/center/src/main/java/dev/dispatch/center/superhero/HeroWorker.java"))
+                .text();
+
+        assertThat(read(ROOT.resolve("README.md")).text()).contains(worker.substring(worker.indexOf("@Component")));
+    }
+
     @Test
     void firstLineOfEachPageNamesItsReaders() {
         assertThat(pages().filter(page -> !page.text().matches("(?s)# [^\n]+\n\nFor .+"))
@@ -230,8 +239,7 @@ class DocumentationTest {
 
     /** The main sources, with concatenated literals joined. */
     private static Stream<String> libraryCode() {
-        return Stream.of("grid", "library")
-                .flatMap(module -> files(ROOT.resolve("src/" + module + "/src/main/java"), ".java"))
+        return files(ROOT.resolve("src/library/src/main/java"), ".java")
                 .map(file -> read(file).text().replaceAll("\"\\s*\\+ \"", ""));
     }
 
@@ -252,7 +260,6 @@ class DocumentationTest {
                         "CHANGELOG.md",
                         "examples/site-watch/README.md",
                         "examples/billing/README.md",
-                        "examples/heroes/README.md",
                         "examples/patterns/README.md",
                         ".github/PULL_REQUEST_TEMPLATE.md")
                 .map(name -> read(ROOT.resolve(name)));

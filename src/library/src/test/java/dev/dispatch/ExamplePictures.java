@@ -36,9 +36,6 @@ public final class ExamplePictures {
                 Files.write(Path.of(arguments[1], "workers.png"), browser.picture("light"));
                 showOverviewAfterKill(browser, third);
                 Files.write(Path.of(arguments[1], "overview.png"), browser.picture("light"));
-            } else if (arguments[0].equals("heroes")) {
-                showHeroesAfterKill(browser, third);
-                Files.write(Path.of(arguments[1], "page.png"), browser.picture("light"));
             } else {
                 showSitesAfterKill(browser, third);
                 Files.write(Path.of(arguments[1], "page.png"), browser.picture("light"));
@@ -50,7 +47,7 @@ public final class ExamplePictures {
         System.exit(0); // a shutdown hook ends the browser
     }
 
-    static ProcessHandle awaitThirdInstance(Process script) throws IOException {
+    private static ProcessHandle awaitThirdInstance(Process script) throws IOException {
         BufferedReader output = script.inputReader();
         for (String line = output.readLine(); line != null; line = output.readLine()) {
             System.out.println(line);
@@ -74,16 +71,6 @@ public final class ExamplePictures {
         third.destroyForcibly();
         await().forever().pollDelay(RENEW_RATES).until(() -> true);
         browser.awaitText("#left", "No worker is overdue");
-    }
-
-    private static void showHeroesAfterKill(Browser browser, ProcessHandle third) {
-        browser.resize(1100, 680);
-        browser.show("/");
-        third.destroyForcibly();
-        browser.awaitNone("#instances li:nth-child(3)");
-        await().forever().pollDelay(Duration.ofSeconds(10)).until(() -> true); // for a few more fights
-        browser.click(".follow");
-        browser.find("#hero meter");
     }
 
     private static void showSitesAfterKill(Browser browser, ProcessHandle third) {

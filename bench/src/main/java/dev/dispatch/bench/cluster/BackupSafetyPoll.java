@@ -37,14 +37,23 @@ public final class BackupSafetyPoll {
                 throw new BenchException("backups are not safe after %d s".formatted(limit.toSeconds()));
             }
             boolean wasSafe = safe;
-            JsonNode summary = http.json(observer.uri("/api/cluster"));
-            safe = summary.path("backupsSafe").asBoolean()
-                    && summary.path("centers").asInt() == centers;
+            safe = isSafe();
             if (safe && !wasSafe) {
                 safeAt = now;
             }
             Wait.sleep(INTERVAL);
         }
         return (safeAt - since) / 1e9;
+    }
+
+    private boolean isSafe() {
+        try {
+            JsonNode summary = http.json(observer.uri("/api/cluster"));
+            return summary.path("backupsSafe").asBoolean()
+                    && summary.path("centers").asInt() == centers;
+        } catch (BenchException e) {
+            observer.requireAlive();
+            return false; // a center can answer 503 during a failover
+        }
     }
 }

@@ -58,12 +58,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Restarts a process that has ended, without waiting until it is ready. */
     public Node restart(int node) {
-        return restart(node, system);
-    }
-
-    /** The same with another version of the system. */
-    public Node restart(int node, SystemUnderTest version) {
-        nodes.set(node, nodes.get(node).restart(version.process(node)));
+        nodes.set(node, nodes.get(node).restart(system.process(node)));
         return nodes.get(node);
     }
 

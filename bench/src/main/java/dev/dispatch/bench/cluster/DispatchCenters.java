@@ -14,20 +14,10 @@ import java.util.Map;
  * @param project the root folder of Dispatch
  * @param jvmOptions of each center
  * @param settings environment variables of each center
- * @param count the number of centers
  */
-public record DispatchCenters(Path project, JvmOptions jvmOptions, Map<String, String> settings, int count)
+public record DispatchCenters(Path project, JvmOptions jvmOptions, Map<String, String> settings)
         implements SystemUnderTest {
-    private static final List<String> CITIES = List.of("Gotham", "Metropolis", "Capitol", "Smallville", "Atlantis");
-
-    public DispatchCenters(Path project, JvmOptions jvmOptions, Map<String, String> settings) {
-        this(project, jvmOptions, settings, Cluster.NODES);
-    }
-
-    /** Centers with the default rules. */
-    public static DispatchCenters ofMortalHeroes(Path project, JvmOptions jvmOptions) {
-        return new DispatchCenters(project, jvmOptions, Map.of());
-    }
+    private static final List<String> CITIES = List.of("Gotham", "Metropolis", "Capitol");
 
     /** Centers whose heroes never fall. */
     public static DispatchCenters ofImmortalHeroes(Path project, JvmOptions jvmOptions) {
@@ -38,26 +28,17 @@ public record DispatchCenters(Path project, JvmOptions jvmOptions, Map<String, S
     public DispatchCenters with(Map<String, String> more) {
         Map<String, String> all = new HashMap<>(settings);
         all.putAll(more);
-        return new DispatchCenters(project, jvmOptions, all, count);
-    }
-
-    public DispatchCenters withCount(int centers) {
-        return new DispatchCenters(project, jvmOptions, settings, centers);
+        return new DispatchCenters(project, jvmOptions, all);
     }
 
     /** The same with {@link JvmOptions#measurable}. */
     public DispatchCenters measurable() {
-        return new DispatchCenters(project, jvmOptions.measurable(), settings, count);
+        return new DispatchCenters(project, jvmOptions.measurable(), settings);
     }
 
     @Override
     public List<Machine> machines() {
-        return Collections.nCopies(count, Machine.LOOPBACK);
-    }
-
-    /** The city of a center. */
-    public static String city(int node) {
-        return CITIES.get(node);
+        return Collections.nCopies(Cluster.NODES, Machine.LOOPBACK);
     }
 
     @Override
@@ -68,7 +49,7 @@ public record DispatchCenters(Path project, JvmOptions jvmOptions, Map<String, S
     @Override
     public ProcessBuilder process(int node) {
         Map<String, String> all = new HashMap<>(commonSettings());
-        all.put("CITY_NAME", city(node));
+        all.put("CITY_NAME", CITIES.get(node));
         all.put("PORT", Integer.toString(Ports.http(node)));
         return SystemUnderTest.process(all, project.resolve("bin/center").toString());
     }
@@ -93,7 +74,7 @@ public record DispatchCenters(Path project, JvmOptions jvmOptions, Map<String, S
     @Override
     public boolean isReady(Http http, Node node) {
         return http.isOk(node.uri("/actuator/health/readiness"))
-                && http.json(node.uri("/api/centers")).size() == count;
+                && http.json(node.uri("/api/centers")).size() == Cluster.NODES;
     }
 
     @Override
@@ -103,7 +84,7 @@ public record DispatchCenters(Path project, JvmOptions jvmOptions, Map<String, S
 
     @Override
     public HttpRequest creationRequest(Node node, long from, int count) {
-        Duration saving = Duration.ofMillis(count / 10); // the answer waits for the store
+        Duration saving = Duration.ofMillis(count); // the answer waits for the store
         return Http.post(node.uri("/api/heroes/batch"), "{\"count\": %d}".formatted(count), saving);
     }
 }

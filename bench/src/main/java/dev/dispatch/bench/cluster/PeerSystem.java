@@ -34,7 +34,7 @@ public record PeerSystem(
         implements SystemUnderTest {
 
     /** The names of the peers that superheroes are compared with. */
-    public static final List<String> NAMES = List.of("pekko", "scheduler");
+    public static final List<String> NAMES = List.of("pekko");
 
     // Hazelcast requires these
     private static final JvmOptions HAZELCAST_OPTIONS = JvmOptions.of("--add-modules java.se"
@@ -59,8 +59,7 @@ public record PeerSystem(
 
     /** The peer with one of the {@link #NAMES}. */
     public static PeerSystem of(String name, JvmOptions jvmOptions) {
-        String mainClass = name.equals("pekko") ? "pekko.PekkoPeer" : "scheduler.SchedulerPeer";
-        return new PeerSystem(name, "", "dev.dispatch.bench." + mainClass, List.of(), jvmOptions);
+        return new PeerSystem(name, "", "dev.dispatch.bench.pekko.PekkoPeer", List.of(), jvmOptions);
     }
 
     /** An application with workers. */
@@ -125,11 +124,8 @@ public record PeerSystem(
         return SystemUnderTest.process(Map.of(), command.toArray(String[]::new));
     }
 
-    /** Without this build of Dispatch, whose scripts and settings another build would pick up. */
     private static String ownClassPath() {
-        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(entry -> !entry.matches(".*/dispatch(-grid-[^/]*)?\\.jar"))
-                .collect(Collectors.joining(File.pathSeparator));
+        return System.getProperty("java.class.path");
     }
 
     @Override

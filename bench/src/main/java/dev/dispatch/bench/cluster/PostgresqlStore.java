@@ -12,7 +12,6 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * PostgreSQL with its default settings, from Debian's package {@code postgresql}: a server of its own, with its data in
  * a new folder for each measurement. {@code close()} stops it.
  */
-public final class PostgresqlStore implements HeroStore {
+public final class PostgresqlStore implements AutoCloseable {
     private static final Path INSTALLED = Path.of("/usr/lib/postgresql");
     private static final int PORT = 4990;
     private static final int DEFAULT_MAX_CONNECTIONS = 100;
@@ -52,18 +51,12 @@ public final class PostgresqlStore implements HeroStore {
                 .addShutdownHook(new Thread(this::close)); // the server is no child, and would outlive Ctrl-C
     }
 
-    @Override
-    public String name() {
-        return "postgresql";
-    }
-
     /**
      * Starts a new server, and stops that of the measurement before.
      *
      * @throws BenchException if PostgreSQL is not installed, or does not start
      */
-    @Override
-    public Map<String, String> empty() {
+    public void empty() {
         if (!Files.isDirectory(INSTALLED)) {
             throw new BenchException("PostgreSQL is not installed; on Debian: apt-get install postgresql");
         }
@@ -80,7 +73,6 @@ public final class PostgresqlStore implements HeroStore {
                 .formatted(address, maxConnections, PORT);
         run(command(
                 created, "pg_ctl", "start", "-w", "-l", created.resolve("log").toString(), "-o", options));
-        return Map.of("DISPATCH_STORE_URL", url(), "DISPATCH_STORE_USERNAME", USER);
     }
 
     private static void trustSubnet(Path folder) {

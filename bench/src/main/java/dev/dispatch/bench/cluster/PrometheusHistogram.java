@@ -31,4 +31,20 @@ public record PrometheusHistogram(NavigableMap<Double, Double> cumulative) {
         }
         return hint > lower && hint < max ? hint : max;
     }
+
+    /** A quantile such as 0.99, interpolated as Prometheus does. NaN if the histogram is empty. */
+    public double quantile(double share) {
+        double rank = share * cumulative.getOrDefault(Double.POSITIVE_INFINITY, 0.0);
+        double lower = 0;
+        double below = 0;
+        for (Map.Entry<Double, Double> bucket : cumulative.entrySet()) {
+            if (rank > 0 && bucket.getValue() >= rank) {
+                double upper = bucket.getKey().isInfinite() ? lower : bucket.getKey();
+                return lower + (upper - lower) * (rank - below) / (bucket.getValue() - below);
+            }
+            lower = bucket.getKey();
+            below = bucket.getValue();
+        }
+        return Double.NaN;
+    }
 }

@@ -38,6 +38,11 @@ public record Window(Snapshot from, Snapshot to) {
         return growth().histogram(LATENESS).max(knownMax()) * 1e3;
     }
 
+    /** A quantile of the lateness of turns, such as 0.99. */
+    public double latenessMillis(double quantile) {
+        return growth().histogram(LATENESS).quantile(quantile) * 1e3;
+    }
+
     private double knownMax() {
         return to.metrics().stream()
                 .mapToDouble(metrics -> metrics.total(LATENESS + "_max"))

@@ -31,17 +31,9 @@ public final class PeerHero {
         }
     }
 
-    /** Returns the state for {@link #restore}. */
-    public int[] save() {
+    /** The health, and the numbers of won fights, lost fights and rests. */
+    int[] counts() {
         return new int[] {health, won, lost, rests};
-    }
-
-    /** Restores the state from {@link #save}. */
-    public void restore(int[] saved) {
-        health = saved[0];
-        won = saved[1];
-        lost = saved[2];
-        rests = saved[3];
     }
 
     private static int points(int max, RandomGenerator random) {

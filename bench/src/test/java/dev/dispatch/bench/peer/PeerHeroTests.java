@@ -19,19 +19,10 @@ class PeerHeroTests {
         for (int turn = 0; turn < TURNS; turn++) {
             hero.takeTurn(random);
         }
-        int won = hero.save()[1];
-        int rests = hero.save()[3];
+        int won = hero.counts()[1];
+        int rests = hero.counts()[3];
         assertThat(rests).isCloseTo(TURNS / 4, within(TURNS / 100));
         assertThat(won).isCloseTo(TURNS * 3 / 8, within(TURNS / 100));
-        assertThat(won + hero.save()[2] + rests).isEqualTo(TURNS);
-    }
-
-    @Test
-    void restoredHeroHasTheSavedState() {
-        hero.takeTurn(random);
-        hero.takeTurn(random);
-        PeerHero restored = new PeerHero();
-        restored.restore(hero.save());
-        assertThat(restored.save()).containsExactly(hero.save());
+        assertThat(won + hero.counts()[2] + rests).isEqualTo(TURNS);
     }
 }

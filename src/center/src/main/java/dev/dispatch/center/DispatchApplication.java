@@ -2,6 +2,7 @@ package dev.dispatch.center;
 
 import ch.qos.logback.classic.LoggerContext;
 import dev.dispatch.center.operations.workarounds.Workarounds;
+import dev.dispatch.settings.StartRefusedException;
 import java.util.Map;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
@@ -32,7 +33,8 @@ public class DispatchApplication {
 
         @Override
         public void onApplicationEvent(AvailabilityChangeEvent<LivenessState> event) {
-            if (event.getState() == LivenessState.BROKEN) {
+            // After a refusal, the member still runs, and GracefulExit hands its heroes over
+            if (event.getState() == LivenessState.BROKEN && !(event.getSource() instanceof StartRefusedException)) {
                 // Writes the last lines of the log
                 ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
                 // Not exit: nothing is left that could be handed over

@@ -161,8 +161,8 @@ document.addEventListener("turbo:before-morph-attribute", (event) => {
 });
 
 /**
- * Estimates the offset of the cluster's clock: the largest of all estimates, as each is too low by the latency of its page or push.
- * The offset is from performance.now(), because Date.now() jumps after a sleep, and the cluster's clock does not.
+ * Estimates the offset of the center's clock: the largest of all estimates, as each is too low by the latency of its page or push.
+ * The offset is from performance.now(), because the browser's own clock can be set at any time.
  */
 function setClock(estimate) {
   clockOffset = Math.max(clockOffset, estimate);

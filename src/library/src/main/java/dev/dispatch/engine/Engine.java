@@ -13,12 +13,26 @@ import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.heap.HeapSurvey;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.OwnerClocks;
+import dev.dispatch.engine.instances.Drain;
+import dev.dispatch.engine.instances.Gate;
+import dev.dispatch.engine.instances.GridMember;
+import dev.dispatch.engine.instances.Handover;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.instances.NameClaims;
+import dev.dispatch.engine.instances.PermitSource;
 import dev.dispatch.engine.lifecycle.MinimumInstancesLog;
 import dev.dispatch.engine.lifecycle.OutageDrain;
 import dev.dispatch.engine.lifecycle.Rehearsal;
 import dev.dispatch.engine.lifecycle.ShutdownShield;
 import dev.dispatch.engine.lifecycle.StartupLog;
 import dev.dispatch.engine.lifecycle.WorkerEvents;
+import dev.dispatch.engine.member.ClusterClock;
+import dev.dispatch.engine.member.internals.HazelcastInternals;
+import dev.dispatch.engine.member.internals.MigrationPacer;
+import dev.dispatch.engine.member.tls.PasswordKey;
+import dev.dispatch.engine.metrics.Meters;
+import dev.dispatch.engine.metrics.TaskFailures;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.overview.Overview;
@@ -28,30 +42,20 @@ import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
 import dev.dispatch.engine.store.tables.PauseTable;
+import dev.dispatch.engine.store.tables.WorkerImport;
+import dev.dispatch.engine.time.TaskThread;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.ApplicationPool;
 import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.engine.turn.recurring.JobReconciler;
-import dev.dispatch.grid.cluster.Drain;
-import dev.dispatch.grid.cluster.Gate;
-import dev.dispatch.grid.cluster.GridMember;
-import dev.dispatch.grid.cluster.Handover;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.NameClaims;
-import dev.dispatch.grid.cluster.PermitSource;
-import dev.dispatch.grid.member.ClusterClock;
-import dev.dispatch.grid.member.internals.MigrationPacer;
-import dev.dispatch.grid.member.tls.PasswordKey;
-import dev.dispatch.grid.metrics.Meters;
-import dev.dispatch.grid.metrics.TaskFailures;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.InvalidSettingsException;
-import dev.dispatch.grid.settings.ProcessShutdown;
-import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.time.TaskThread;
+import dev.dispatch.hook.Program;
+import dev.dispatch.hook.StoreImport;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.InvalidSettingsException;
+import dev.dispatch.settings.ProcessShutdown;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,6 +76,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -136,6 +141,7 @@ public final class Engine implements AopInfrastructureBean {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final ConfigurableApplicationContext application;
+    private final Optional<Program> program;
     private final EngineSettings settings;
     private final MemberSetup memberSetup;
     private final WallClock clock = new WallClock(InstantSource.system());
@@ -168,6 +174,8 @@ public final class Engine implements AopInfrastructureBean {
     private volatile @Nullable Overview overview;
     private volatile @Nullable TaskThread background;
 
+    private volatile Consumer<Object> programListener = event -> {};
+
     private volatile boolean isRunning;
     private volatile boolean isStopped;
     private volatile boolean needsRestart;
@@ -188,7 +196,10 @@ public final class Engine implements AopInfrastructureBean {
      */
     public Engine(ConfigurableApplicationContext application, LoggingSystem loggers) {
         this.application = application;
-        this.settings = new EngineSettings(application);
+        this.program =
+                Optional.ofNullable(application.getBeanProvider(Program.class).getIfAvailable());
+        this.settings =
+                new EngineSettings(application, program.map(Program::properties).orElse(null));
         this.memberSetup = new MemberSetup(application, settings, loggers);
         this.failures = SingletonSupplier.of(() -> new TaskFailures(Meters.of(application)));
     }
@@ -243,10 +254,12 @@ public final class Engine implements AopInfrastructureBean {
      */
     private void openStore(DispatchProperties properties) {
         try {
+            // A program names its cluster on purpose, so a new name is no sign of a renamed application
             store = WorkerStore.open(
                     properties,
-                    declared.keySet(),
+                    program.isPresent() ? Set.of() : declared.keySet(),
                     settings.usesApplicationDatabase() ? application.getBeanFactory() : null,
+                    findImport(),
                     failures.get());
             if (settings.hasDefaultStore()) {
                 store.ifPresent(WorkerStore::requireLasting);
@@ -269,6 +282,17 @@ public final class Engine implements AopInfrastructureBean {
         }
     }
 
+    @SuppressWarnings("unchecked") // the bean has the states of the kind that it names
+    private <S> @Nullable WorkerImport<S> findImport() {
+        StoreImport<S> source = application.getBeanProvider(StoreImport.class).getIfAvailable();
+        if (source == null) {
+            return null;
+        }
+        var kind = (WorkerKind<S>)
+                Objects.requireNonNull(declared.get(source.kind())).kind();
+        return new WorkerImport<>(source, kind::write, InstantSource.system());
+    }
+
     /**
      * Starts the Hazelcast member, and claims a name. If a cluster is running, the member joins it as a lite member,
      * which reaches the rosters of the others but holds none itself. So the cluster loses nothing if one of the next
@@ -285,7 +309,11 @@ public final class Engine implements AopInfrastructureBean {
                 declared.values().stream().<WorkerKind<?>>map(KindClient::kind).toList();
         HazelcastInstance hazelcast = memberSetup.start(properties, password, own, membership);
         try {
-            NameClaims claims = new NameClaims(hazelcast, password, properties, List.of());
+            NameClaims claims = new NameClaims(
+                    hazelcast,
+                    password,
+                    properties,
+                    program.map(Program::instanceNames).orElse(List.of()));
             InstantSource clusterClock = ClusterClock.of(hazelcast, properties);
             member = new GridMember(
                     claims, clusterClock, failures.get(), this::permits, this::isIdle, this::onMemberEvent);
@@ -395,12 +423,17 @@ public final class Engine implements AopInfrastructureBean {
 
     /**
      * Announces this instance to the others. Its promotion to a data member, which brings it a share of the rosters, is
-     * deferred until it {@linkplain #takeTurns takes turns}. It is promoted at once only if the cluster needs it.
+     * deferred until it {@linkplain #takeTurns takes turns}. It is promoted at once if the cluster needs it, or if a
+     * program starts together with its cluster.
      */
     private void joinCluster() {
         overview = new Overview(
                 hazelcast(), instances(), member().aloneCheck(), store, membership, shared().events()::publish);
-        drain().deferPromotion();
+        // An application may take minutes to get ready, but a program is quick. So it need not wait in a cold start
+        if (program.isEmpty()
+                || HazelcastInternals.ageOfCluster(hazelcast()).compareTo(MigrationPacer.COLD_START) > 0) {
+            drain().deferPromotion();
+        }
         member().join();
         membership.ifPresent(MembershipService::allowResets);
         startBackground();
@@ -728,12 +761,17 @@ public final class Engine implements AopInfrastructureBean {
 
     // ---- Failure of this instance
 
-    /** Of all events of the member, the application learns only that it needs a restart. */
+    /** Passes the further events of the member to a {@link Program}. */
+    void forwardEventsTo(Consumer<Object> listener) {
+        programListener = listener;
+    }
+
+    /** Of all events of the member, an application learns only that it needs a restart. */
     private void onMemberEvent(Object event) {
         if (event instanceof StartRefusedException refusal) {
             // After a split, for example, another instance can have the name of this one
             log.error("{}", refusal.getMessage());
-            requestRestart();
+            requestRestart(refusal);
         } else if (event instanceof AvailabilityChangeEvent<?> change && change.getState() == LivenessState.BROKEN) {
             // The member has ended by itself, such as after an OutOfMemoryError. Other instances repeat its turns
             forwarding.shutdownNow();
@@ -742,13 +780,15 @@ public final class Engine implements AopInfrastructureBean {
                             kind.abort("This instance has left its cluster, and needs a restart; use another one"));
             membership.ifPresent(MembershipService::stop);
             log.error("No workers run here until the application is started again");
-            requestRestart();
+            requestRestart(this);
+        } else {
+            programListener.accept(event);
         }
     }
 
-    private void requestRestart() {
+    private void requestRestart(Object cause) {
         needsRestart = true;
-        AvailabilityChangeEvent.publish(application, this, LivenessState.BROKEN);
+        AvailabilityChangeEvent.publish(application, cause, LivenessState.BROKEN);
     }
 
     // ---- What the shared parts ask about the kinds
@@ -839,7 +879,7 @@ public final class Engine implements AopInfrastructureBean {
         return shared().pauses();
     }
 
-    private GridMember member() {
+    GridMember member() {
         return started(member);
     }
 
@@ -863,7 +903,7 @@ public final class Engine implements AopInfrastructureBean {
         return member().drain();
     }
 
-    private RunningKind.Shared shared() {
+    RunningKind.Shared shared() {
         return started(shared);
     }
 

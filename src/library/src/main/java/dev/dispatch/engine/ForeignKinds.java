@@ -2,16 +2,16 @@ package dev.dispatch.engine;
 
 import dev.dispatch.engine.KindDirectory.Description;
 import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.ClusterMonitor;
+import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.engine.time.Loop;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.time.Loop;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -124,7 +124,7 @@ final class ForeignKinds {
      * Requests a save of the latest turns, and returns whether all changes are saved. It asks all rosters, because some
      * may still migrate here.
      */
-    private static boolean flush(BatchingRosters share) {
+    private static boolean flush(Rosters share) {
         if (!share.areStored()) {
             return true;
         }
@@ -148,7 +148,7 @@ final class ForeignKinds {
      * Unloads the rosters of this instance, so that they are loaded again if the kind returns. Another application may
      * change their rows meanwhile.
      */
-    private static void invalidate(BatchingRosters share) {
+    private static void invalidate(Rosters share) {
         if (share.areStored()) {
             share.unloadLocal().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
         }

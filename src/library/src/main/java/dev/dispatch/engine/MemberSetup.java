@@ -10,23 +10,23 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
 import dev.dispatch.engine.cluster.InstanceSurvey;
 import dev.dispatch.engine.cluster.KindPauses;
+import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.cluster.protocol.WorkerProtocol;
 import dev.dispatch.engine.console.ConsoleTypes;
+import dev.dispatch.engine.instances.GridMember;
+import dev.dispatch.engine.member.CompactType;
+import dev.dispatch.engine.member.MemberConfig;
+import dev.dispatch.engine.member.MemberStarter;
+import dev.dispatch.engine.member.tls.PasswordKey;
+import dev.dispatch.engine.member.transport.Transport;
 import dev.dispatch.engine.overview.Overview;
 import dev.dispatch.engine.settings.EngineSettings;
 import dev.dispatch.engine.settings.LibrarySetting;
 import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.outbox.OutboxTypes;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.grid.cluster.GridMember;
-import dev.dispatch.grid.member.CompactType;
-import dev.dispatch.grid.member.MemberConfig;
-import dev.dispatch.grid.member.MemberStarter;
-import dev.dispatch.grid.member.tls.PasswordKey;
-import dev.dispatch.grid.member.transport.Transport;
-import dev.dispatch.grid.registry.RosterMergePolicy;
-import dev.dispatch.grid.registry.Rosters;
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.hook.Program;
+import dev.dispatch.settings.DispatchProperties;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,10 +40,7 @@ import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
 
-/**
- * Configures and starts the Hazelcast member of an application. It adds to what {@link MemberConfig} sets for both
- * products.
- */
+/** Configures and starts the Hazelcast member of an application. It adds to what {@link MemberConfig} sets. */
 final class MemberSetup {
 
     /** The starter relocates this name, so the loggers of an application's own Hazelcast keep their levels. */
@@ -55,10 +52,12 @@ final class MemberSetup {
     private final ApplicationContext application;
     private final EngineSettings settings;
     private final MemberStarter starter;
+    private final @Nullable String version;
 
     MemberSetup(ApplicationContext application, EngineSettings settings, LoggingSystem loggers) {
         this.application = application;
         this.settings = settings;
+        this.version = version(application); // the thread of the start must not create beans
         this.starter =
                 new MemberStarter(application.getBeanProvider(SslBundles.class).getIfAvailable(), loggers);
         // Hazelcast logs expected events with stack traces, so its log is off unless the application configures it.
@@ -92,7 +91,7 @@ final class MemberSetup {
             if (settings.test().isIsolated()) {
                 standAlone(config);
             }
-            Overview.configure(config, version());
+            Overview.configure(config, version);
             KindDirectory.publish(config, kinds, jobs);
             config.getMemberAttributeConfig()
                     .setAttribute(MemberConfig.CALLER_ONLY, String.valueOf(settings.isCallerOnly()))
@@ -102,11 +101,12 @@ final class MemberSetup {
             GridMember.configure(config);
             addMapsAndTypes(config, properties.cluster().backups());
             tune(config);
+            application.getBeanProvider(Program.class).ifAvailable(program -> program.customize(config));
         });
     }
 
     private static void addMapsAndTypes(Config config, int backups) {
-        config.addMapConfig(Rosters.mapConfig(RunningKind.ROSTER_MAP_PREFIX + "*", backups, RosterMergePolicy.class));
+        config.addMapConfig(Rosters.mapConfig(RunningKind.ROSTER_MAP_PREFIX + "*", backups));
 
         MapConfig stackTraces = new MapConfig(RunningKind.STACK_TRACE_MAP);
         stackTraces
@@ -155,7 +155,7 @@ final class MemberSetup {
     }
 
     /** The version of the application, from its settings, its manifest or its build information. */
-    private @Nullable String version() {
+    private static @Nullable String version(ApplicationContext application) {
         BuildProperties build =
                 application.getBeanProvider(BuildProperties.class).getIfUnique();
         String version = LibrarySetting.bind(application.getEnvironment(), "spring.application.version", String.class)

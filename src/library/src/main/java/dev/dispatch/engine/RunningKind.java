@@ -2,19 +2,25 @@ package dev.dispatch.engine;
 
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.InstanceSurvey;
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.KindPauses;
 import dev.dispatch.engine.cluster.ReplicatingClient;
+import dev.dispatch.engine.cluster.RosterMerges;
+import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.instances.GridMember;
+import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.lifecycle.WorkerEvents;
+import dev.dispatch.engine.member.transport.Transport;
+import dev.dispatch.engine.metrics.TaskFailures;
 import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.time.TaskThread;
 import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.deploy.NamingStrategyCheck;
@@ -22,14 +28,8 @@ import dev.dispatch.engine.turn.deploy.ScheduleReview;
 import dev.dispatch.engine.turn.limits.HeapThrottle;
 import dev.dispatch.engine.turn.limits.RateLimit;
 import dev.dispatch.engine.turn.observation.KindMetrics;
-import dev.dispatch.grid.cluster.GridMember;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.member.transport.Transport;
-import dev.dispatch.grid.metrics.TaskFailures;
-import dev.dispatch.grid.registry.RosterMerges;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.time.TaskThread;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.StartRefusedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +81,7 @@ public final class RunningKind {
 
     private final KindClient<?> client;
     private final Shared shared;
-    private final BatchingRosters rosters;
+    private final Rosters rosters;
     private final ReplicatingClient replicas;
     private final KindMetrics metrics;
     private final Executor threads;
@@ -106,7 +106,7 @@ public final class RunningKind {
         this.client = client;
         this.shared = shared;
         this.keepEnded = kind.settings().keepEnded();
-        this.rosters = new BatchingRosters(
+        this.rosters = new Rosters(
                 hazelcast,
                 Transport.of(hazelcast),
                 instances,
@@ -156,7 +156,7 @@ public final class RunningKind {
         kind.observer().stackTraces().shareIn(hazelcast.getMap(STACK_TRACE_MAP));
         this.merges = store.isPresent()
                 ? Optional.empty()
-                : Optional.of(new RosterMerges(rosters, List::of, shared.failures()).listenTo(hazelcast));
+                : Optional.of(new RosterMerges(rosters, shared.failures()).listenTo(hazelcast));
         shared.pauses().subscribe(kind.name(), this::setPause);
     }
 
@@ -301,7 +301,7 @@ public final class RunningKind {
         return replicas;
     }
 
-    public BatchingRosters rosters() {
+    public Rosters rosters() {
         return rosters;
     }
 }

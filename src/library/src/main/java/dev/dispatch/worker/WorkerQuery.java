@@ -1,9 +1,9 @@
 package dev.dispatch.worker;
 
+import dev.dispatch.engine.model.roster.WorkerName;
+import dev.dispatch.engine.model.roster.WorkerOrder;
+import dev.dispatch.engine.model.roster.WorkerSearch.Filter;
 import dev.dispatch.engine.model.value.Criteria;
-import dev.dispatch.grid.roster.WorkerName;
-import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerSearch.Filter;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -129,7 +129,7 @@ public final class WorkerQuery {
 
     /** Sorts by {@link Status#instance}. */
     public WorkerQuery orderByInstance() {
-        return orderBy(WorkerOrder.CENTER, null);
+        return orderBy(WorkerOrder.INSTANCE, null);
     }
 
     private WorkerQuery orderBy(WorkerOrder order, @Nullable String field) {

@@ -1,6 +1,6 @@
 package dev.dispatch.worker;
 
-import dev.dispatch.grid.roster.WorkerName;
+import dev.dispatch.engine.model.roster.WorkerName;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -232,6 +232,15 @@ public interface Workers<S> {
 
     /** Counts the workers that a query finds. */
     long count(WorkerQuery query);
+
+    /** Counts all workers by their {@link Status#instance}. Each worker counts once, also while it moves. */
+    Map<String, Long> countByInstance();
+
+    /**
+     * Returns the {@linkplain Status#instance instance} that owns the worker of this name, or would own it if it were
+     * enlisted now. It asks no other instance, so the answer can be out of date while workers move.
+     */
+    String instanceOf(String name);
 
     /**
      * Changes the state of a worker between two turns, and returns the new state. The function runs in the calling

@@ -44,9 +44,7 @@ class ReleasedTypesTests {
     }
 
     private static Stream<Class<?>> publicTypes() {
-        return Stream.of("src/grid", "src/library")
-                .map(module -> new File(module, "src/main/java/dev/dispatch/worker"))
-                .flatMap(folder -> Stream.of(Objects.requireNonNull(folder.list())))
+        return Stream.of(Objects.requireNonNull(new File("src/library/src/main/java/dev/dispatch/worker").list()))
                 .filter(file -> file.matches("\\w+\\.java"))
                 .map(file -> PACKAGE + file.replace(".java", ""))
                 .sorted()

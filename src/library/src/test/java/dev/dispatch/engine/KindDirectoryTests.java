@@ -9,7 +9,7 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import dev.dispatch.engine.KindDirectory.Description;
-import dev.dispatch.grid.member.MemberConfig;
+import dev.dispatch.engine.member.MemberConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

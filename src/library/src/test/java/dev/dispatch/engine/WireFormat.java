@@ -7,6 +7,11 @@ import com.hazelcast.internal.serialization.impl.compact.FieldDescriptor;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.version.MemberVersion;
 import dev.dispatch.engine.cluster.protocol.DurableCommand;
+import dev.dispatch.engine.member.CompactType;
+import dev.dispatch.engine.member.MemberConfig;
+import dev.dispatch.engine.member.transport.SampleBatch;
+import dev.dispatch.engine.metrics.Meters;
+import dev.dispatch.engine.metrics.TaskFailures;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.RosterMail;
 import dev.dispatch.engine.model.SaveLog;
@@ -14,18 +19,13 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.WorkerRosterSnapshot;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.roster.RosterSnapshot;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.settings.EngineSettings;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.outbox.ApplyOutbox;
 import dev.dispatch.engine.store.tables.InstanceTable;
-import dev.dispatch.grid.member.CompactType;
-import dev.dispatch.grid.member.MemberConfig;
-import dev.dispatch.grid.member.transport.SampleBatch;
-import dev.dispatch.grid.metrics.Meters;
-import dev.dispatch.grid.metrics.TaskFailures;
-import dev.dispatch.grid.roster.RosterSnapshot;
-import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.testing.MemberSerialization;
 import dev.dispatch.testing.TestSettings;
 import java.lang.reflect.Modifier;
@@ -195,7 +195,7 @@ public final class WireFormat {
                     .withProperty("spring.application.version", "1")
                     .withProperty("dispatch.store.type", "none"));
             application.refresh();
-            var settings = new EngineSettings(application);
+            var settings = new EngineSettings(application, null);
             return new MemberSetup(application, settings, Mockito.mock(LoggingSystem.class))
                     .config(settings.properties(), WireSamples.KINDS, Set.of("first", "second"), membership);
         }

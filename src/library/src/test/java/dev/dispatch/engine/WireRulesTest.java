@@ -53,8 +53,7 @@ class WireRulesTest {
         String file = origin.getPackageName().replace('.', '/') + "/"
                 + origin.getSourceCodeLocation().getSourceFileName();
         return origin.getModifiers().contains(JavaModifier.SYNTHETIC)
-                || Stream.of("grid", "library")
-                        .map(module -> Path.of("src", module, "src/main/java", file))
+                || Stream.of(Path.of("src/library/src/main/java", file))
                         .filter(Files::exists)
                         .noneMatch(source -> linesOf(source, UTF_8)
                                 .get(call.getLineNumber() - 1)

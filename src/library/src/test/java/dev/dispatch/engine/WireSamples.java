@@ -6,23 +6,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.hazelcast.config.Config;
 import com.hazelcast.internal.serialization.InternalSerializationService;
 import com.hazelcast.internal.serialization.impl.HeapData;
+import dev.dispatch.engine.member.CompactType;
+import dev.dispatch.engine.member.MemberConfig;
+import dev.dispatch.engine.member.RecordCodec;
+import dev.dispatch.engine.member.internals.HazelcastInternals;
+import dev.dispatch.engine.member.transport.SampleBatch;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.Activity;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.member.CompactType;
-import dev.dispatch.grid.member.MemberConfig;
-import dev.dispatch.grid.member.RecordCodec;
-import dev.dispatch.grid.member.internals.HazelcastInternals;
-import dev.dispatch.grid.member.transport.SampleBatch;
-import dev.dispatch.grid.roster.WorkerSelection;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
@@ -132,7 +132,7 @@ final class WireSamples {
         return Map.of(
                 "revision", "" + revision,
                 "mark", mark.number() + " " + mark.hash(),
-                "tombstone", inMemory.snapshot().terminated().names()[0]);
+                "tombstone", inMemory.snapshot().tombstones().names()[0]);
     }
 
     private static String serialized(Object sample, Config config) {

@@ -1,8 +1,8 @@
 package dev.dispatch.measure;
 
 import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.fixtures.DispatchExtension;
-import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Worker;
 import java.io.IOException;

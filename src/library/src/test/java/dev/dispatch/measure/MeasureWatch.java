@@ -1,9 +1,9 @@
 package dev.dispatch.measure;
 
 import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.fixtures.DispatchExtension;
-import dev.dispatch.grid.registry.RosterClient;
-import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;

@@ -1,7 +1,7 @@
 package dev.dispatch.simulation;
 
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedClient.Method;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
 import dev.dispatch.simulation.SimulatedWorkers.Role;

@@ -1,8 +1,8 @@
 package dev.dispatch.simulation;
 
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedMessage.Behavior;
 import dev.dispatch.simulation.SimulatedMessage.Way;
 import dev.dispatch.simulation.SimulatedReceivers.Target;

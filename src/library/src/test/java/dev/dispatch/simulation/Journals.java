@@ -2,10 +2,9 @@ package dev.dispatch.simulation;
 
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -58,7 +57,8 @@ final class Journals {
     }
 
     /** Runs an operation at an owner or a backup, and updates the journal of that replica. */
-    <R extends @Nullable Object> R process(EntryProcessor<Integer, Roster, R> operation, SimulatedReplica replica) {
+    <R extends @Nullable Object> R process(
+            EntryProcessor<Integer, WorkerRoster, R> operation, SimulatedReplica replica) {
         if (world.scenario.targets().isEmpty()) {
             return operation.process(replica.entry);
         }

@@ -2,17 +2,16 @@ package dev.dispatch.simulation;
 
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -41,12 +40,12 @@ record MessageBugs(WorkerSimulation world) {
 
     /** Replaces what the backup runs after the owner has run this command. */
     @SuppressWarnings("unchecked") // nobody reads the answer of a backup
-    <R extends @Nullable Object> @Nullable EntryProcessor<Integer, Roster, R> tamperBackup(
-            @Nullable EntryProcessor<Integer, Roster, R> replay, Object command) {
+    <R extends @Nullable Object> @Nullable EntryProcessor<Integer, WorkerRoster, R> tamperBackup(
+            @Nullable EntryProcessor<Integer, WorkerRoster, R> replay, Object command) {
         return world.bug == PlantedBug.BACKUP_CHECKS_LIMIT
                         && (Object) replay instanceof WorkerCommand.Timed timed
                         && timed.command() instanceof MessageCommand.Accept
-                ? (EntryProcessor<Integer, Roster, R>) command
+                ? (EntryProcessor<Integer, WorkerRoster, R>) command
                 : replay;
     }
 

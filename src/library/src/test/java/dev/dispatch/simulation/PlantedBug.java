@@ -6,6 +6,8 @@ import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
@@ -17,9 +19,6 @@ import dev.dispatch.engine.store.tables.InstanceTable;
 import dev.dispatch.engine.store.tables.MemberList;
 import dev.dispatch.engine.store.tables.SimulatedInstanceTable;
 import dev.dispatch.engine.store.tables.SimulatedRows;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -158,8 +157,8 @@ enum PlantedBug {
 
     /** Replaces an operation that has arrived at the owner. */
     @SuppressWarnings("unchecked") // each replacement has the same type of answer
-    <R extends @Nullable Object> EntryProcessor<Integer, Roster, R> tamper(
-            EntryProcessor<Integer, Roster, R> operation,
+    <R extends @Nullable Object> EntryProcessor<Integer, WorkerRoster, R> tamper(
+            EntryProcessor<Integer, WorkerRoster, R> operation,
             SimulatedMember owner,
             SimulatedReplica replica,
             MessageBugs messageBugs) {
@@ -174,7 +173,7 @@ enum PlantedBug {
                 && (this == COMPARE_KEEPS_STALE_ROSTER || this == RESTORED_DATABASE_WINS)) {
             replacement = tamper(compare, roster);
         }
-        return (EntryProcessor<Integer, Roster, R>) replacement;
+        return (EntryProcessor<Integer, WorkerRoster, R>) replacement;
     }
 
     private DurableCommand.Request tamper(
@@ -194,7 +193,8 @@ enum PlantedBug {
                 request.ticket());
     }
 
-    private static WorkerCommand.UpdateWorker withPresentRevision(WorkerCommand.UpdateWorker update, Roster roster) {
+    private static WorkerCommand.UpdateWorker withPresentRevision(
+            WorkerCommand.UpdateWorker update, WorkerRoster roster) {
         WorkerSnapshot worker = roster.find(update.name());
         return new WorkerCommand.UpdateWorker(
                 update.command(),
@@ -219,7 +219,7 @@ enum PlantedBug {
 
     /** Replaces an exchange before it is sent. */
     Exchange tamper(Exchange exchange, SimulatedReplica replica, MessageBugs messageBugs) {
-        Roster roster = replica.roster();
+        WorkerRoster roster = replica.roster();
         if (roster == null || this == NONE) {
             return exchange;
         }
@@ -258,7 +258,7 @@ enum PlantedBug {
                 this == ATTEMPT_IS_FORGOTTEN ? new long[0] : exchange.running(),
                 exchange.epoch(),
                 exchange.isStopping(),
-                this == IDS_EXPIRE_BY_WALL_CLOCK ? exchange.here().since().toEpochMilli() : exchange.clusterTime());
+                this == IDS_EXPIRE_BY_WALL_CLOCK ? exchange.here().now().toEpochMilli() : exchange.clusterTime());
     }
 
     InstanceTable instanceTable(SimulatedRows.Connection connection, SimulatedInstance instance) {

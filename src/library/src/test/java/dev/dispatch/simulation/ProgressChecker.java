@@ -1,10 +1,9 @@
 package dev.dispatch.simulation;
 
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.tables.MemberList;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedReceivers.Target;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -177,7 +176,7 @@ final class ProgressChecker {
                 long dueAt = entry.attempt() != null
                         ? entry.attempt().since()
                         : entry.paused()
-                                ? Roster.NEVER
+                                ? WorkerSnapshot.NEVER
                                 : Math.max(entry.dueSince(worker.nextTurnAt()), entry.heldUntil());
                 long error = world.instances.stream()
                         .mapToLong(each -> world.clocks.error(each.host))

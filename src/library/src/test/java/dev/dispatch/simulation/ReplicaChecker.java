@@ -4,11 +4,10 @@ import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.WorkerLookupResult;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerLookupResult;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,11 +44,12 @@ record ReplicaChecker(WorkerSimulation world) {
                 : List.of(sorted(roster.living()), log.mark(), log.checkpoints(), roster.summary());
     }
 
-    void merged(Roster present, Roster other, List<WorkerSnapshot> merged) {
+    void merged(WorkerRoster present, WorkerRoster other, List<WorkerSnapshot> merged) {
         List<String> expected = describeAll(merged);
         world.log("the merge gives %s", expected);
-        Roster reversed = Roster.merge(other, present);
-        for (Roster again : List.of(reversed, Roster.merge(reversed, other), Roster.merge(present, reversed))) {
+        WorkerRoster reversed = WorkerRoster.merge(other, present);
+        for (WorkerRoster again :
+                List.of(reversed, WorkerRoster.merge(reversed, other), WorkerRoster.merge(present, reversed))) {
             world.require(
                     Invariant.MERGE_ORDER_IS_IRRELEVANT,
                     describeAll(again.living()).equals(expected),
@@ -63,14 +63,14 @@ record ReplicaChecker(WorkerSimulation world) {
      * A worker stays as it is, unless the other side has ended it, has a later namesake, or has a version that is not
      * lower.
      */
-    private void checkWinner(WorkerSnapshot worker, Roster otherSide, @Nullable WorkerSnapshot kept) {
+    private void checkWinner(WorkerSnapshot worker, WorkerRoster otherSide, @Nullable WorkerSnapshot kept) {
         WorkerLookupResult found = otherSide.lookUp(worker.name());
         WorkerSnapshot rival = found.worker();
         boolean isKept = kept != null
                 && world.workers.origin(kept).equals(world.workers.origin(worker))
                 && WorkerEntry.of(kept).paused() == WorkerEntry.of(worker).paused();
         int order = rival == null
-                ? found.tombstone() != null && found.tombstone().enlistedAt() >= worker.enlistedAt() ? -1 : 1
+                ? otherSide.lastEndedEnlistment(worker.name()) >= worker.enlistedAt() ? -1 : 1
                 : Comparator.comparingLong(WorkerSnapshot::enlistedAt)
                         .thenComparingLong(each -> WorkerEntry.of(each).version())
                         .compare(worker, rival);
@@ -84,14 +84,14 @@ record ReplicaChecker(WorkerSimulation world) {
      * The larger side wins a merge, because the turns of a smaller one only count their versions up, while all others
      * take the time.
      */
-    void checkVersion(Exchange exchange, List<WorkerSnapshot> before, Roster after) {
+    void checkVersion(Exchange exchange, List<WorkerSnapshot> before, WorkerRoster after) {
         for (WorkerSnapshot old : before) {
             WorkerSnapshot worker = after.find(old.name());
             if (exchange.request() != null && worker != null && worker.turns() > old.turns()) {
                 long next = WorkerEntry.of(old).version() + 1;
                 long expected = exchange.request().isInMinority()
                         ? next
-                        : Math.max(next, exchange.here().since().toEpochMilli());
+                        : Math.max(next, exchange.here().now().toEpochMilli());
                 world.require(
                         Invariant.MERGE_KEEPS_THE_RIGHT_STATE,
                         WorkerEntry.of(worker).version() == expected,

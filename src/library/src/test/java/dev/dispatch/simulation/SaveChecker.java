@@ -4,11 +4,11 @@ import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.store.tables.FencedTable;
 import dev.dispatch.engine.store.tables.SimulatedRows;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.store.StoreTable;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
 import java.util.HashSet;
 import java.util.Map;
@@ -34,9 +34,9 @@ final class SaveChecker {
         this.world = world;
     }
 
-    void committed(Map<String, StoreTable.Row> before, SimulatedRows after) {
+    void committed(Map<String, FencedTable.Row> before, SimulatedRows after) {
         after.workers.forEach((name, row) -> {
-            StoreTable.Row old = before.get(name);
+            FencedTable.Row old = before.get(name);
             if (!row.equals(old)) {
                 world.log("the store has %s", row.worker());
                 if (SimulatedTransactions.has(name)) {

@@ -1,7 +1,7 @@
 package dev.dispatch.simulation;
 
 import dev.dispatch.engine.settings.WorkerSettings;
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.simulation.SimulatedReceivers.Target;
 import dev.dispatch.simulation.SimulatedWorkers.Role;
 import dev.dispatch.testing.TestSettings;

@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
-/** The command line of the simulator of workers, {@code bin/simulate --workers}. */
+/** The command line of the simulator of workers, {@code bin/simulate}. */
 @SuppressWarnings("SystemOut") // a command line tool
 final class SimulateWorkers {
 

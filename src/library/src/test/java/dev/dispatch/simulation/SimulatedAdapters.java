@@ -4,20 +4,20 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.ReplicatingClient;
+import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.OwnerClocks;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.instances.Gate;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.instances.LocalInstance;
+import dev.dispatch.engine.instances.PermitSource;
+import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.Exchange;
-import dev.dispatch.grid.cluster.Gate;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.LocalInstance;
-import dev.dispatch.grid.cluster.PermitSource;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.Roster;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -104,7 +104,7 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         return gate;
     }
 
-    private BatchingRosters rosters() {
+    private Rosters rosters() {
         Map<String, Function<Object[], ?>> methods = new HashMap<>();
         methods.put("all", none -> world.keys);
         methods.put("own", none -> instance.member.own());
@@ -120,9 +120,9 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         methods.put(
                 "submit",
                 call -> call[0] instanceof Integer key
-                        ? instance.submit(key, (EntryProcessor<Integer, Roster, ?>) call[1])
-                        : submit((Set<Integer>) call[0], (EntryProcessor<Integer, Roster, ?>) call[1]));
-        return Stubs.of(BatchingRosters.class, methods);
+                        ? instance.submit(key, (EntryProcessor<Integer, WorkerRoster, ?>) call[1])
+                        : submit((Set<Integer>) call[0], (EntryProcessor<Integer, WorkerRoster, ?>) call[1]));
+        return Stubs.of(Rosters.class, methods);
     }
 
     private CompletableFuture<Exchange.Answer> exchange(int key, Exchange exchange, Exchange.Watcher watcher) {
@@ -133,7 +133,7 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
     }
 
     private CompletableFuture<Map<Integer, Object>> submit(
-            Set<Integer> keys, EntryProcessor<Integer, Roster, ?> query) {
+            Set<Integer> keys, EntryProcessor<Integer, WorkerRoster, ?> query) {
         CompletableFuture<Map<Integer, Object>> all = new SimulatedAnswer<>(instance);
         all.complete(new TreeMap<>());
         for (int key : new TreeSet<>(keys)) {

@@ -1,8 +1,8 @@
 package dev.dispatch.simulation;
 
+import dev.dispatch.engine.sql.SimulatedStandby;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.tables.SimulatedRows;
-import dev.dispatch.grid.sql.SimulatedStandby;
-import dev.dispatch.grid.sql.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -10,12 +10,12 @@ import dev.dispatch.engine.call.KindWorkers;
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
+import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.instances.checks.FreezeDetector;
+import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.turn.TurnInternals;
 import dev.dispatch.engine.turn.TurnLoop;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.cluster.checks.FreezeDetector;
-import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.simulation.SimulatedWorkers.State;
 import dev.dispatch.worker.Workers;
 import java.time.Instant;
@@ -203,7 +203,8 @@ final class SimulatedInstance {
         });
     }
 
-    <R extends @Nullable Object> CompletableFuture<R> submit(int key, EntryProcessor<Integer, Roster, R> command) {
+    <R extends @Nullable Object> CompletableFuture<R> submit(
+            int key, EntryProcessor<Integer, WorkerRoster, R> command) {
         return new SimulatedInvocation<>(world, member, key, command).answer;
     }
 

@@ -8,14 +8,14 @@ import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.cluster.protocol.DurableCommand;
 import dev.dispatch.engine.cluster.protocol.MemoryCommand;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.member.transport.BackupPolicy;
+import dev.dispatch.engine.member.transport.Deferrable;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.grid.member.transport.BackupPolicy;
-import dev.dispatch.grid.member.transport.Deferrable;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -35,14 +35,17 @@ final class SimulatedInvocation<R extends @Nullable Object> {
     private final WorkerSimulation world;
     private final SimulatedMember caller;
     private final int key;
-    private final EntryProcessor<Integer, Roster, R> processor;
+    private final EntryProcessor<Integer, WorkerRoster, R> processor;
 
     private @Nullable SimulatedMember target;
     private int retryMillis = 2;
     private int missingResponses = 1;
 
     SimulatedInvocation(
-            WorkerSimulation world, SimulatedMember caller, int key, EntryProcessor<Integer, Roster, R> processor) {
+            WorkerSimulation world,
+            SimulatedMember caller,
+            int key,
+            EntryProcessor<Integer, WorkerRoster, R> processor) {
         this.world = world;
         this.caller = caller;
         this.key = key;
@@ -84,7 +87,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
             return;
         }
         SimulatedReplica replica = owner.replicas[key];
-        EntryProcessor<Integer, Roster, R> received =
+        EntryProcessor<Integer, WorkerRoster, R> received =
                 world.bug.tamper(received(processor, owner), owner, replica, world.messageBugs);
         if (received instanceof Deferrable deferrable && deferrable.canWait()) {
             deferrable.requestSuccessor(key); // the deferral itself keeps the order, so it is like a slow network
@@ -93,7 +96,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
             respond(owner, received.process(replica.entry));
             return;
         }
-        Roster present = replica.roster();
+        WorkerRoster present = replica.roster();
         List<WorkerSnapshot> before = replica.workers();
         R result = world.journals.process(received, replica);
         world.messages.ran(command(), replica);
@@ -110,7 +113,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
                 && !world.scenario.hasStore()) {
             world.replicas.checkVersion(handOut.command().exchange(), before, present);
         }
-        EntryProcessor<Integer, Roster, R> replay =
+        EntryProcessor<Integer, WorkerRoster, R> replay =
                 world.messageBugs.tamperBackup(received.getBackupProcessor(), command());
         SimulatedMember backup = owner.view.backup(key);
         if (replay == null || backup == null) {
@@ -122,13 +125,13 @@ final class SimulatedInvocation<R extends @Nullable Object> {
 
     /** What serialization does: each member gets its own copy of a roster. */
     @SuppressWarnings("unchecked") // the copy has the same type
-    private EntryProcessor<Integer, Roster, R> received(
-            EntryProcessor<Integer, Roster, R> sent, SimulatedMember member) {
+    private EntryProcessor<Integer, WorkerRoster, R> received(
+            EntryProcessor<Integer, WorkerRoster, R> sent, SimulatedMember member) {
         if (sent instanceof HazelcastInstanceAware aware) {
             aware.setHazelcastInstance(member.instance.hazelcast);
         }
         return sent instanceof RosterCommand.LoadRoster load
-                ? (EntryProcessor<Integer, Roster, R>)
+                ? (EntryProcessor<Integer, WorkerRoster, R>)
                         new RosterCommand.LoadRoster(SimulatedReplica.copy(load.loaded()))
                 : sent;
     }
@@ -136,7 +139,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
     private void replicate(
             SimulatedMember owner,
             SimulatedMember backup,
-            EntryProcessor<Integer, Roster, R> replay,
+            EntryProcessor<Integer, WorkerRoster, R> replay,
             R result,
             boolean isAwaited) {
         long version = ++owner.replicas[key].version;

@@ -1,8 +1,8 @@
 package dev.dispatch.simulation;
 
-import dev.dispatch.grid.cluster.Gate;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.instances.Gate;
+import dev.dispatch.engine.model.WorkerRoster;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +81,7 @@ final class SimulatedMerges implements Gate.MergeProgress {
         instance.reset(master.instance::equals, () -> {
             unfinished--;
             copies.forEach((key, copy) -> {
-                Roster roster = copy.roster();
+                WorkerRoster roster = copy.roster();
                 for (int times = world.random.nextInt(1, 3); roster != null && times > 0; times--) {
                     unfinished++;
                     send(key, roster);
@@ -90,7 +90,7 @@ final class SimulatedMerges implements Gate.MergeProgress {
         });
     }
 
-    private void send(int key, Roster roster) {
+    private void send(int key, WorkerRoster roster) {
         instance.after(world.random.nextInt(1_000), () -> {
             var unused = instance.submit(key, new RosterCommand.MergeRoster(roster))
                     .whenComplete((done, failure) -> {

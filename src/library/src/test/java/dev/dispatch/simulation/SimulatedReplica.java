@@ -1,8 +1,7 @@
 package dev.dispatch.simulation;
 
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import java.util.AbstractMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The entry of a roster at its owner or backup. */
 final class SimulatedReplica {
 
-    final Map.Entry<Integer, @Nullable Roster> entry;
+    final Map.Entry<Integer, @Nullable WorkerRoster> entry;
 
     /** Counts the operations that the owner has sent to its backup. */
     long version;
@@ -31,13 +30,13 @@ final class SimulatedReplica {
         this.entry = new AbstractMap.SimpleEntry<>(key, null);
     }
 
-    static WorkerRoster copy(Roster roster) {
-        return WorkerRoster.of(roster.snapshot(), ((WorkerRoster) roster).extras());
+    static WorkerRoster copy(WorkerRoster roster) {
+        return WorkerRoster.of(roster.snapshot(), roster.extras());
     }
 
     SimulatedReplica copy() {
         SimulatedReplica copy = new SimulatedReplica(entry.getKey());
-        Roster roster = roster();
+        WorkerRoster roster = roster();
         copy.entry.setValue(roster == null ? null : copy(roster));
         copy.version = version;
         copy.isComplete = isComplete;
@@ -47,11 +46,11 @@ final class SimulatedReplica {
 
     @Nullable
     WorkerRoster roster() {
-        return (WorkerRoster) entry.getValue();
+        return entry.getValue();
     }
 
     List<WorkerSnapshot> workers() {
-        Roster roster = roster();
+        WorkerRoster roster = roster();
         return roster == null ? List.of() : roster.living();
     }
 }

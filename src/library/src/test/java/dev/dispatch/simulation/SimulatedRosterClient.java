@@ -2,16 +2,16 @@ package dev.dispatch.simulation;
 
 import dev.dispatch.engine.call.KindConnection;
 import dev.dispatch.engine.call.ReplyWaiter;
+import dev.dispatch.engine.cluster.LocatedWorker;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
-import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.simulation.SimulatedWorkers.State;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
@@ -76,6 +76,11 @@ final class SimulatedRosterClient implements KindConnection<State> {
     @Override
     public LocatedWorker locate(WorkerSnapshot worker) {
         return new LocatedWorker(worker, instance.member.id, "");
+    }
+
+    @Override
+    public String ownerName(int key) {
+        return "";
     }
 
     @Override

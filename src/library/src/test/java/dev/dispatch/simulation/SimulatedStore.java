@@ -2,14 +2,20 @@ package dev.dispatch.simulation;
 
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.instances.PermitSource;
+import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.CommitLoop;
-import dev.dispatch.engine.store.CommitStatus;
 import dev.dispatch.engine.store.CrashCheck;
+import dev.dispatch.engine.store.StoreStatus;
 import dev.dispatch.engine.store.membership.Heartbeat;
 import dev.dispatch.engine.store.membership.LocalMember;
 import dev.dispatch.engine.store.membership.MemberListPermits;
@@ -19,14 +25,6 @@ import dev.dispatch.engine.store.tables.InstanceTable;
 import dev.dispatch.engine.store.tables.SimulatedInstanceTable;
 import dev.dispatch.engine.store.tables.SimulatedRows;
 import dev.dispatch.engine.store.tables.SimulatedTable;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.cluster.PermitSource;
-import dev.dispatch.grid.metrics.Meters;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.store.StoreLoop;
-import dev.dispatch.grid.store.StoreTable;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -125,7 +123,7 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
                 world.heaps.budget(instance, PlantedBug.LOAD_IGNORES_HEAP),
                 crashes,
                 targets -> {},
-                new CommitStatus(
+                new StoreStatus(
                         Meters.NONE, world.scenario.mode().properties.store().acknowledge(), time::nanos),
                 world::handle,
                 instance.clock,
@@ -152,7 +150,7 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
 
     private long step() {
         long pause = loop.step(isStopping);
-        if (pause == StoreLoop.DONE) {
+        if (pause == CommitLoop.DONE) {
             hasSavedRest = true;
             committing.stop();
         }
@@ -161,7 +159,7 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
 
     private FencedTable.Outcome save(
             SimulatedRows rows, long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
-        Map<String, StoreTable.Row> before = new HashMap<>(rows.workers);
+        Map<String, FencedTable.Row> before = new HashMap<>(rows.workers);
         FencedTable.Outcome outcome = world.bug.commit(rows, epoch, checkpoints, now);
         checkpoints.forEach((id, each) -> world.log(
                 "%s saves roster %d from %s to %s in epoch %d: %s",

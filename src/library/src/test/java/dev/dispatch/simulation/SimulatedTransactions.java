@@ -2,15 +2,14 @@ package dev.dispatch.simulation;
 
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.Once;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.OutboxRow.Operation;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedWorkers.Role;
 import dev.dispatch.simulation.SimulatedWorkers.State;
 import dev.dispatch.worker.Turn;
@@ -91,7 +90,8 @@ final class SimulatedTransactions {
             NewWorker large = new NewWorker(
                     row.name(),
                     state,
-                    WorkerEntry.Deadline.chosen(Roster.NEVER, small.next().schedule()));
+                    WorkerEntry.Deadline.chosen(
+                            WorkerSnapshot.NEVER, small.next().schedule()));
             commit(new OutboxRow(row.id(), row.roster(), row.operation(), row.createdAt(), row.name(), large, null));
         }
     }

@@ -1,11 +1,11 @@
 package dev.dispatch.simulation;
 
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.TurnInternals;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedMessage.Payload;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;

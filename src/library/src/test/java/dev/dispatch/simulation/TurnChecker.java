@@ -2,9 +2,9 @@ package dev.dispatch.simulation;
 
 import static dev.dispatch.simulation.SimulatedWorkers.describe;
 
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.turn.TurnInternals;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.simulation.SimulatedWorkers.Origin;
 import dev.dispatch.simulation.SimulatedWorkers.Role;
 import dev.dispatch.worker.Turn;

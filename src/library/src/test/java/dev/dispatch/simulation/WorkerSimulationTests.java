@@ -39,7 +39,7 @@ class WorkerSimulationTests {
     private static void assertHold(long firstSeed, long lastSeed) {
         for (long seed = firstSeed; seed <= lastSeed; seed++) {
             assertThat(new WorkerSimulation(seed, PlantedBug.NONE, null).run())
-                    .as("bin/simulate --workers --seed %d --trace", seed)
+                    .as("bin/simulate --seed %d --trace", seed)
                     .isNull();
         }
     }
@@ -57,7 +57,7 @@ class WorkerSimulationTests {
     @Slow
     void plantedBugIsFound(PlantedBug bug) {
         assertThat(SimulateWorkers.finds(bug, bug.seed))
-                .as("seed %d finds the bug; bin/simulate --workers --test-the-tester searches for a new seed", bug.seed)
+                .as("seed %d finds the bug; bin/simulate --test-the-tester searches for a new seed", bug.seed)
                 .isTrue();
     }
 

@@ -1,6 +1,6 @@
 /**
- * The simulator of {@code bin/simulate --workers}. It runs the real engine in virtual time, on models of Hazelcast and
- * the database. Begin with {@link WorkerSimulation}.
+ * The simulator of {@code bin/simulate}. It runs the real engine in virtual time, on models of Hazelcast and the
+ * database. Begin with {@link WorkerSimulation}.
  *
  * <ul>
  *   <li>The {@code Simulated} classes are the models. Those of the tables are in {@code engine.store.tables}.

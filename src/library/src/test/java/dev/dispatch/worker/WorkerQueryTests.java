@@ -10,6 +10,7 @@ import dev.dispatch.worker.WorkerQuery.Condition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -69,6 +70,18 @@ class WorkerQueryTests {
                 .isEqualTo(page.totalElements())
                 .isEqualTo(page.content().size());
         return page.content().stream().map(Status::name).toList();
+    }
+
+    @Test
+    void testWorkersAreAllAtOneInstance() {
+        String instance = orders.find("Order 9").orElseThrow().instance();
+
+        assertThat(orders.instanceOf("Order 9")).isEqualTo(instance);
+        assertThat(orders.instanceOf("Not enlisted")).isEqualTo(instance);
+        assertThat(orders.countByInstance()).isEqualTo(Map.of(instance, 5L));
+
+        orders.terminateAll(WorkerQuery.all());
+        assertThat(orders.countByInstance()).isEmpty();
     }
 
     @Test

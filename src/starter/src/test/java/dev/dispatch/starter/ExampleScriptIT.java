@@ -113,18 +113,10 @@ class ExampleScriptIT {
         stop(script, instances);
     }
 
-    /** The library's {@code HeroesExampleIT} runs the script for this example, because it needs a browser. */
-    @Test
-    void heroesPassTheirOwnTests(@TempDir Path copy) throws Exception {
-        Maven.packageExample("heroes", copy);
-
-        assertThat(copy.resolve("heroes/target/surefire-reports")).isNotEmptyDirectory();
-    }
-
     @Test
     void mistakesGetOneLine() throws Exception {
         assertThat(start("shop").awaitExit(1))
-                .isEqualTo("dispatch: there is no example shop; choose billing, heroes, patterns or site-watch\n");
+                .isEqualTo("dispatch: there is no example shop; choose billing, patterns or site-watch\n");
         try (ServerSocket other = new ServerSocket(port + 1, 1, InetAddress.getLoopbackAddress())) {
             assertThat(start("billing").awaitExit(1))
                     .startsWith("dispatch: port %d is in use; ".formatted(other.getLocalPort()))
@@ -134,7 +126,7 @@ class ExampleScriptIT {
 
     @Test
     void failedBuildNamesItsLog() throws Exception {
-        Path broken = Files.writeString(folder.resolve("src/grid/src/main/java/Broken.java"), "class {");
+        Path broken = Files.writeString(folder.resolve("src/library/src/main/java/Broken.java"), "class {");
         try {
             assertThat(start("billing").awaitExit(1))
                     .contains("Broken.java:[1,6]")

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.settings.LibrarySetting;
 import dev.dispatch.engine.settings.WorkerSettings;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.SettingNames;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.SettingNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -23,8 +23,6 @@ record Maven(Path repository) {
     static Maven withThisBuild(Path repository) throws IOException {
         Maven maven = withoutDispatch(repository);
         maven.install("dispatch-parent", "pom", Path.of("pom.xml"));
-        maven.install("dispatch-grid", "pom", Path.of("src/grid/pom.xml"));
-        maven.install("dispatch-grid", "jar", Path.of("src/grid/target/dispatch-grid-%s.jar".formatted(VERSION)));
         maven.install("dispatch-core", "pom", Path.of("src/library/pom.xml"));
         maven.install("dispatch-core", "jar", Path.of("src/library/target/dispatch-core-%s.jar".formatted(VERSION)));
         maven.install("dispatch-spring-boot-starter", "pom", Path.of("src/starter/pom.xml"));

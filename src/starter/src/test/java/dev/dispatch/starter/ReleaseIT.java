@@ -108,7 +108,7 @@ class ReleaseIT {
                 .filteredOn(name -> name.matches("BOOT-INF/lib/(?!dispatch-|spring-boot-jarmode-).+"))
                 .isNotEmpty()
                 .isSubsetOf(listed);
-        assertThat(list).contains("(MIT) @hotwired/turbo").doesNotContain("junit", "dispatch-grid");
+        assertThat(list).contains("(MIT) @hotwired/turbo").doesNotContain("junit", "dispatch-core");
     }
 
     @ParameterizedTest
@@ -136,7 +136,7 @@ class ReleaseIT {
                 .content()
                 .contains("<description>", "<license>", "<name>Smith &amp; Co &lt;3</name>")
                 .contains("\n  <url>https://example.org/owner/project<", ">scm:git:https://example.org/owner/project<")
-                .doesNotContain("<parent>", "dispatch-core", "dispatch-grid", "SNAPSHOT", "${", ">dev.dispatch<");
+                .doesNotContain("<parent>", "dispatch-core", "SNAPSHOT", "${", ">dev.dispatch<");
     }
 
     @Test

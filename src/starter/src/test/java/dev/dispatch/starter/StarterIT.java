@@ -140,8 +140,7 @@ class StarterIT {
         String oldest =
                 classPath(Host.CACHE_API, With.STARTER) + File.pathSeparator + classPath(Host.MINIMAL, With.CORE);
 
-        Builds.compile(Path.of("src/grid/src/main/java"), oldest, classes);
-        Builds.compile(Path.of("src/library/src/main/java"), classes + File.pathSeparator + oldest, classes);
+        Builds.compile(Path.of("src/library/src/main/java"), oldest, classes);
     }
 
     @Test

@@ -1,6 +1,6 @@
 package dev.dispatch.center.cluster;
 
-import dev.dispatch.grid.metrics.TaskFailures;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +37,8 @@ public final class BackgroundQuery<T> {
             startedAt = now;
             latest = CompletableFuture.supplyAsync(query, task -> new Thread(task, thread).start())
                     .whenComplete((result, failure) -> {
-                        if (failure != null) {
+                        // The library logs once why workers are unavailable, which can last for hours
+                        if (failure != null && !(failure.getCause() instanceof WorkersUnavailableException)) {
                             failures.handleError(failure);
                         }
                     });

@@ -4,7 +4,6 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.PartitionService;
-import dev.dispatch.grid.metrics.TaskFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -34,9 +33,9 @@ public class BackupSafety {
     private volatile @Nullable Answer last;
     private volatile boolean wereSafe;
 
-    BackupSafety(HazelcastInstance hazelcast, InstantSource clusterClock, TaskFailures failures) {
+    BackupSafety(HazelcastInstance hazelcast, InstantSource clock, TaskFailures failures) {
         this.hazelcast = hazelcast;
-        this.clock = clusterClock;
+        this.clock = clock;
         this.query = new BackgroundQuery<>("backup-safety", Duration.ofSeconds(1), failures);
     }
 
@@ -86,7 +85,7 @@ public class BackupSafety {
         Set<Member> members = hazelcast.getCluster().getMembers();
         Set<UUID> unsafe = Set.of();
         if (partitions.isClusterSafe()) { // Asks all members in parallel; isMemberSafe asks them in turn
-            wereSafe = true;
+            wereSafe |= !hazelcast.getCluster().getLocalMember().isLiteMember(); // else its share is still to come
         } else {
             // Do not ask a member that has left, because Hazelcast would retry for 10 s
             unsafe = ids(members.stream()

@@ -1,7 +1,6 @@
 package dev.dispatch.center.cluster;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import dev.dispatch.grid.cluster.Instance;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -21,10 +20,9 @@ import java.util.UUID;
  * @param reportedAt the time of its latest report
  * @param takeovers the latest takeovers by this center, oldest first
  * @param lossAt when the center last saw a partition lose all its copies, in epoch milliseconds; 0 if never
- * @param maxHeap the maximum size of its heap in bytes; 0 if unknown
  * @param pod the host name of its pod; empty without the discovery {@code kubernetes}, and while unknown
  */
-@JsonIgnoreProperties({"reportedAt", "takeovers", "lossAt", "maxHeap"}) // only the centers use them
+@JsonIgnoreProperties({"reportedAt", "takeovers", "lossAt"}) // only the centers use them
 public record Center(
         UUID id,
         String city,
@@ -38,27 +36,37 @@ public record Center(
         Instant reportedAt,
         List<Takeover> takeovers,
         long lossAt,
-        long maxHeap,
-        String pod)
-        implements Instance {
+
+        String pod) {
+
+    /** Where a center is in its life. */
+    public enum State {
+        /** It holds no superheroes yet. */
+        JOINING,
+        ACTIVE,
+        /** It gives its superheroes and backups away. */
+        DRAINING,
+        /** It holds no superheroes and no backups, but serves requests. */
+        DRAINED,
+        LEAVING,
+        /** It has gone without a graceful shutdown. */
+        LOST
+    }
+
     /** Accepts a state that only newer centers know. */
     public Center {
         state = Objects.requireNonNullElse(state, State.ACTIVE);
     }
 
-    @Override
-    public String name() {
-        return city;
-    }
-
-    @Override
-    public Center seenAs(State known, boolean isReader) {
+    /** Returns a copy with what only the reading center knows, for example that this center is lost. */
+    Center seenAs(State known, boolean isReader) {
+        long present = known == State.DRAINED ? 0 : heroes; // the report may be older
         return new Center(
                 id,
                 city,
                 url,
                 known,
-                heroes,
+                present,
                 turnsPerSecond,
                 startedAt,
                 isReader,
@@ -66,7 +74,6 @@ public record Center(
                 reportedAt,
                 takeovers,
                 lossAt,
-                maxHeap,
                 pod);
     }
 }

@@ -1,88 +1,56 @@
 package dev.dispatch.center.cluster;
 
-import static dev.dispatch.grid.member.RecordCodec.recordType;
-
-import com.hazelcast.spring.context.SpringManagedContext;
+import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.settings.HttpAddress;
-import dev.dispatch.grid.cluster.LocalInstance;
-import dev.dispatch.grid.cluster.NameClaims;
-import dev.dispatch.grid.member.CompactType;
-import dev.dispatch.grid.member.HostName;
-import dev.dispatch.grid.member.MemberConfig;
-import dev.dispatch.grid.member.MemberConfigCustomizer;
-import dev.dispatch.grid.metrics.Meters;
-import dev.dispatch.grid.metrics.MicrometerMeters;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.ListenAddress;
-import io.micrometer.core.instrument.MeterRegistry;
+import dev.dispatch.hook.ClusterMember;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.ListenAddress;
+import dev.dispatch.worker.WorkerInstances;
 import java.net.InetAddress;
 import java.time.InstantSource;
-import java.util.List;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Turns an instance of the engine into a dispatch center. */
+/** Offers what a center takes from the library's member as beans. */
 @Configuration(proxyBeanMethods = false)
-public class CenterConfiguration {
-    /** Incremented by a version whose centers cannot share a cluster with older ones. */
-    public static final int PROTOCOL = 4;
-
+class CenterConfiguration {
     private static final int FIRST_PORT = 4900;
 
-    @Bean
-    MemberConfigCustomizer centerData(CenterProperties settings, ApplicationContext context) {
-        CenterProperties.Hero hero = settings.hero();
-        return config -> {
-            // All centers of a cluster must have the same attributes
-            config.getMemberAttributeConfig()
-                    .setAttribute(MemberConfig.PROTOCOL_VERSION, "" + PROTOCOL)
-                    .setAttribute(
-                            "DISPATCH_HERO_TURN_INTERVAL", hero.turnInterval().toMillis() + "ms")
-                    .setAttribute("DISPATCH_HERO_REST_PROBABILITY", "" + hero.restProbability())
-                    .setAttribute("DISPATCH_HERO_WIN_PROBABILITY", "" + hero.winProbability())
-                    .setAttribute("DISPATCH_HERO_MAX_WOUND", "" + hero.maxWound())
-                    .setAttribute("DISPATCH_HERO_MAX_RECOVERY", "" + hero.maxRecovery());
-            // Tasks with @SpringAware get the beans of the center where they run
-            config.setManagedContext(new SpringManagedContext(context));
-            config.addMapConfig(Logins.mapConfig());
-            CompactType.register(
-                    config,
-                    List.of(
-                            recordType("dispatch.takeover", Takeover.class),
-                            recordType("dispatch.center-status", Center.class),
-                            ShutdownTask.TYPE));
-        };
+    /** The library shuts the member down. */
+    @Bean(destroyMethod = "")
+    HazelcastInstance hazelcast(ClusterMember member) {
+        return member.hazelcast();
     }
 
     @Bean
-    Meters meters(MeterRegistry registry) {
-        return new MicrometerMeters(registry);
+    TaskFailures taskFailures(ClusterMember member) {
+        return member::failuresOf;
+    }
+
+    @Bean
+    InstantSource clock() {
+        return InstantSource.system();
     }
 
     @Bean
     LocalCenter localCenter(
-            LocalInstance instance,
-            NameClaims claims,
+            ClusterMember member,
+            WorkerInstances instances,
             DispatchProperties properties,
             CenterProperties settings,
-            InstantSource clusterClock) {
+            InstantSource clock) {
         InetAddress bind = ListenAddress.bindAddress(properties);
-        int port = HttpAddress.choosePort(settings, bind, port(instance.name()));
+        String city = instances.ownName();
+        int port = HttpAddress.choosePort(settings, bind, port(city));
         boolean isPod = properties.cluster().discovery() == DispatchProperties.Discovery.KUBERNETES;
         // Behind published ports, the public URL is known only once a browser uses it; behind a service, all centers
         // have its URL
         boolean isUrlPublic = settings.publicUrl() != null || (settings.publishedPorts() == null && !isPod);
-        LocalCenter center = new LocalCenter(
-                instance,
-                clusterClock,
-                port,
-                HttpAddress.url(settings, bind, instance.address(), port),
-                isUrlPublic,
-                isPod ? HostName.local() : "");
-        instance.extend(center::url, center::withFigures);
-        claims.renewAtStart(instance);
+        String url = HttpAddress.url(settings, bind, LocalCenter.addressOf(member), port);
+        LocalCenter center =
+                new LocalCenter(member, city, clock, port, url, isUrlPublic, isPod ? member.hostName() : "");
+        member.keepName(center::url);
         return center;
     }
 

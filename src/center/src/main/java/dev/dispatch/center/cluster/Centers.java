@@ -1,22 +1,22 @@
 package dev.dispatch.center.cluster;
 
+import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.NameClaims;
-import dev.dispatch.grid.cluster.NameClaims.Claim;
-import dev.dispatch.grid.metrics.TaskFailures;
+import dev.dispatch.center.cluster.Center.State;
+import dev.dispatch.center.settings.CenterTerms;
+import dev.dispatch.hook.ClusterMember;
+import dev.dispatch.worker.WorkerInstances;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -24,15 +24,18 @@ import java.util.stream.Stream;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
-/** The dispatch centers of the cluster: its instances with their figures. Each center holds this data itself. */
+/**
+ * The dispatch centers of the cluster. In the article, this is the list of nodes. The library knows the instances and
+ * their states, and each center announces its figures. So only the methods that steer a center wait for the network.
+ * Thread-safe.
+ */
 @Component
 public class Centers {
-
     /** As long as the charts show a center that has ended. */
-    private static final Duration PLACE_KEPT = Duration.ofMinutes(15);
+    static final Duration KEPT = Duration.ofMinutes(15);
 
-    private static final Comparator<Center> OLDEST_FIRST =
-            Comparator.comparing(Center::reportedAt).thenComparing(status -> status.state() == Instance.State.LEAVING);
+    /** For so long, a browser that reconnects may still come from the page of a center that has ended. */
+    private static final Duration URL_KEPT = Duration.ofMinutes(1);
 
     /**
      * The place of a center among the others.
@@ -41,33 +44,39 @@ public class Centers {
      */
     public record Place(Center center, boolean vacant) {}
 
+    private final ClusterMember member;
     private final HazelcastInstance hazelcast;
-    private final Instances instances;
-    private final LocalCenter self;
-    private final NameClaims claims;
-    private final InstantSource clock;
-    private final BackgroundQuery<Map<String, Claim>> claimsQuery;
-    private final Map<String, Center> lastOfCity = new ConcurrentHashMap<>();
-    private volatile Map<String, Claim> latestClaims = Map.of();
 
-    Centers(
-            HazelcastInstance hazelcast,
-            Instances instances,
-            LocalCenter self,
-            NameClaims claims,
-            InstantSource clusterClock,
-            TaskFailures failures) {
-        this.hazelcast = hazelcast;
+    /** Unlike the Hazelcast instance, it still answers after the member has stopped. */
+    private final Cluster cluster;
+
+    private final WorkerInstances instances;
+    private final LocalCenter self;
+    private final InstantSource clock;
+
+    /** The latest announcement of each center, also of those that have ended. */
+    private final Map<UUID, Center> announced = new ConcurrentHashMap<>();
+
+    Centers(ClusterMember member, WorkerInstances instances, LocalCenter self, InstantSource clock) {
+        this.member = member;
+        this.hazelcast = member.hazelcast();
+        this.cluster = hazelcast.getCluster();
         this.instances = instances;
         this.self = self;
-        this.claims = claims;
-        this.clock = clusterClock;
-        this.claimsQuery = new BackgroundQuery<>("city-claims", Duration.ofMillis(500), failures);
+        this.clock = clock;
+        announced.put(self.id(), self.status());
     }
 
-    /** For counting and draining centers. */
-    public Instances instances() {
-        return instances;
+    @EventListener
+    void on(Center status) {
+        boolean isNew = !announced.containsKey(status.id());
+        // Announcements can overtake each other
+        announced.merge(status.id(), status, (known, next) -> known.state() == State.LEAVING ? known : next);
+        if (isNew && !status.id().equals(self.id())) {
+            self.announce(); // that center may not know this one yet
+        }
+        Instant since = clock.instant().minus(KEPT);
+        announced.values().removeIf(center -> center.reportedAt().isBefore(since) && !isMember(center));
     }
 
     public LocalCenter self() {
@@ -76,56 +85,107 @@ public class Centers {
 
     /** All centers that have joined, the oldest first. A center that has just joined may be missing for a moment. */
     public List<Center> all() {
-        return instances.all().stream().map(Center.class::cast).toList();
+        return present().filter(center -> center.state() != State.JOINING).toList();
+    }
+
+    private Stream<Center> present() {
+        Map<String, Center> byCity = announced.values().stream()
+                .filter(this::isMember)
+                .collect(Collectors.toMap(Center::city, center -> center, (one, other) -> one));
+        return instances.all().stream().map(instance -> {
+            Center center = byCity.get(instance.name());
+            if (center == null) {
+                return starting(instance.name());
+            }
+            State state = center.state() == State.LEAVING
+                    ? State.LEAVING
+                    : State.valueOf(instance.state().name());
+            return center.seenAs(state, instance.self());
+        });
+    }
+
+    /** A center that has not announced itself yet. */
+    private Center starting(String city) {
+        UUID id = UUID.nameUUIDFromBytes(city.getBytes(StandardCharsets.UTF_8));
+        Instant now = clock.instant();
+        return new Center(id, city, "", State.JOINING, 0, 0, now, false, 0, now, List.of(), 0, "");
+    }
+
+    private boolean isMember(Center center) {
+        return cluster.getMembers().stream().anyMatch(each -> each.getUuid().equals(center.id()));
     }
 
     public Optional<Center> find(UUID id) {
-        return instances.find(id).map(Center.class::cast);
+        return all().stream().filter(center -> center.id().equals(id)).findFirst();
+    }
+
+    /** The id of the latest center of a city. */
+    public UUID idOf(String city) {
+        return announced.values().stream()
+                .filter(center -> center.city().equals(city))
+                .max(Comparator.comparing(Center::reportedAt))
+                .orElseGet(() -> starting(city))
+                .id();
+    }
+
+    /** Why the store does not let this center act, as on the losing side of a split; empty if it may. */
+    public Optional<String> denial() {
+        return Optional.ofNullable(member.denial()).map(CenterTerms::of);
+    }
+
+    /** Says that too few centers are active; empty if there are enough. */
+    public Optional<String> shortage() {
+        return Optional.ofNullable(member.shortage()).map(CenterTerms::of);
+    }
+
+    /** Why this center expects others that it does not find; empty if all is well. */
+    public Optional<String> aloneWarning() {
+        return Optional.ofNullable(member.aloneWarning()).map(CenterTerms::of);
+    }
+
+    /** Whether this center is the oldest one that holds heroes. It reports what must be reported only once. */
+    public boolean isOldest() {
+        return cluster.getMembers().stream()
+                .filter(each -> !each.isLiteMember())
+                .findFirst()
+                .filter(Member::localMember)
+                .isPresent();
     }
 
     /** Tells a center, this one or another, to shut down gracefully, and does not wait. False if there is none. */
     public boolean shutDown(UUID id) {
-        Optional<Member> chosen = hazelcast.getCluster().getMembers().stream()
-                .filter(member -> member.getUuid().equals(id) && find(id).isPresent())
+        Optional<Member> chosen = cluster.getMembers().stream()
+                .filter(each -> each.getUuid().equals(id) && find(id).isPresent())
                 .findAny();
-        chosen.ifPresent(
-                member -> hazelcast.getExecutorService("shutdown").executeOnMember(new ShutdownTask(), member));
+        chosen.ifPresent(each -> hazelcast.getExecutorService("shutdown").executeOnMember(new ShutdownTask(), each));
         return chosen.isPresent();
     }
 
-    private Stream<Center> known() {
-        return instances.known().map(Center.class::cast);
+    /** Reserves the shutdown of a center for a minute. False if no other center would be left to take its heroes. */
+    public boolean reserveShutdown(UUID id) {
+        return member.reserveShutdown(id);
     }
 
-    /** Centers that have claimed a city but are not among {@link #all} yet. A new one may be missing for a moment. */
-    public List<Center> joining() {
-        Set<UUID> starting =
-                instances.memberIds().stream().filter(id -> find(id).isEmpty()).collect(Collectors.toSet());
-        if (!starting.isEmpty()) {
-            var unused = claimsQuery.run(claims::all, Instances.RETENTION).thenAccept(all -> latestClaims = all);
+    /** The cities to which the heroes of a center would move. */
+    public List<String> successors(Center center) {
+        return member.successors(center.id());
+    }
+
+    /**
+     * Asks a center to give its heroes to the others, or else to take heroes again. Does not wait for that.
+     *
+     * @throws DrainRefusedException if too few active centers would remain, or if the center has just gone
+     */
+    public void setDrained(Center center, boolean isDrained) {
+        try {
+            if (isDrained) {
+                instances.drain(center.city());
+            } else {
+                instances.resume(center.city());
+            }
+        } catch (IllegalStateException | NoSuchElementException e) {
+            throw new DrainRefusedException(e);
         }
-        return latestClaims.entrySet().stream()
-                .filter(claim -> starting.contains(claim.getValue().member()))
-                .map(claim -> joining(claim.getKey(), claim.getValue(), clock.instant()))
-                .toList();
-    }
-
-    private static Center joining(String city, Claim claim, Instant now) {
-        return new Center(
-                claim.member(),
-                city,
-                claim.where(),
-                Instance.State.JOINING,
-                0,
-                0,
-                now,
-                false,
-                0,
-                now,
-                List.of(),
-                0,
-                0,
-                "");
     }
 
     /**
@@ -133,38 +193,37 @@ public class Centers {
      * are in the order of their cities, so a center keeps its place when it ends or returns.
      */
     public List<Place> places() {
-        rememberCities();
-        List<Place> places = new ArrayList<>();
-        all().forEach(center -> places.add(new Place(center, false)));
-        Set<String> taken =
-                places.stream().map(place -> place.center().city()).collect(Collectors.toCollection(HashSet::new));
-        for (Center center : joining()) {
-            if (taken.add(center.city())) {
-                places.add(new Place(center, false));
-            }
-        }
-        for (Center last : lastOfCity.values()) {
-            if (taken.add(last.city())) {
-                boolean vacant = !instances.memberIds().contains(last.id());
-                boolean lost = vacant && last.state() != Instance.State.LEAVING;
-                places.add(new Place(last.seenAs(lost ? Instance.State.LOST : last.state(), false), vacant));
-            }
-        }
-        places.sort(Comparator.comparing(place -> place.center().city(), City.ORDER));
-        return places;
+        Map<String, Place> places = new TreeMap<>(City.ORDER);
+        announced.values().stream()
+                .sorted(Comparator.comparing(Center::reportedAt))
+                .forEach(last -> places.put(last.city(), new Place(withPresentState(last), !isMember(last))));
+        present().forEach(center -> places.put(center.city(), new Place(center, false)));
+        return List.copyOf(places.values());
     }
 
-    @EventListener(CenterReport.class)
-    void rememberCities() {
-        known().forEach(status -> lastOfCity.merge(
-                status.city(), status, (kept, next) -> OLDEST_FIRST.compare(next, kept) < 0 ? kept : next));
-        Instant since = clock.instant().minus(PLACE_KEPT);
-        lastOfCity.values().removeIf(last -> !last.reportedAt().isAfter(since));
+    /** The latest center of a city that had started by some time, also if it has gone since. */
+    public Optional<Center> lastOf(String city, Instant startedBy) {
+        return announced.values().stream()
+                .filter(center ->
+                        center.city().equals(city) && !center.startedAt().isAfter(startedBy))
+                .max(Comparator.comparing(Center::reportedAt))
+                .map(this::withPresentState);
+    }
+
+    private Center withPresentState(Center last) {
+        if (isMember(last)) {
+            return find(last.id()).orElse(last.seenAs(last.state(), false));
+        }
+        return last.seenAs(last.state() == State.LEAVING ? State.LEAVING : State.LOST, false);
     }
 
     /** The known URLs of the centers that are in the cluster, or were within the last minute. */
     public Stream<String> urls() {
-        return known().map(Center::url).filter(url -> !url.isEmpty());
+        Instant since = clock.instant().minus(URL_KEPT);
+        return announced.values().stream()
+                .filter(center -> center.reportedAt().isAfter(since) || isMember(center))
+                .map(Center::url)
+                .filter(url -> !url.isEmpty());
     }
 
     /** The latest takeover that the present centers know. */

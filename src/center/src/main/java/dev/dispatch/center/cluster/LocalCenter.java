@@ -1,14 +1,17 @@
 package dev.dispatch.center.cluster;
 
+import com.hazelcast.cluster.Cluster;
 import com.sun.management.OperatingSystemMXBean;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.LocalInstance;
+import dev.dispatch.hook.ClusterMember;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
 
 /** This center. It announces its figures to the others with each report. Thread-safe. */
 public class LocalCenter {
@@ -16,20 +19,32 @@ public class LocalCenter {
 
     private record Figures(CenterReport report, double cores, List<Takeover> takeovers) {}
 
-    private final LocalInstance instance;
+    private final ClusterMember member;
+    private final Cluster cluster;
+    private final String city;
+    private final InstantSource clock;
     private final int port;
     private final String ownUrl;
     private final String pod;
     private final Instant startedAt;
     private final OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     private final RollingRate cpuSeconds = new RollingRate();
-
-    // Read under the lock of the instance, so without that of this center
     private volatile String announcedUrl;
     private volatile Figures latest = new Figures(new CenterReport(Instant.EPOCH, 0, 0, 0, 0, 0), 0, List.of());
+    private volatile boolean isLeaving;
 
-    LocalCenter(LocalInstance instance, InstantSource clock, int port, String ownUrl, boolean isUrlPublic, String pod) {
-        this.instance = instance;
+    LocalCenter(
+            ClusterMember member,
+            String city,
+            InstantSource clock,
+            int port,
+            String ownUrl,
+            boolean isUrlPublic,
+            String pod) {
+        this.member = member;
+        this.cluster = member.hazelcast().getCluster();
+        this.city = city;
+        this.clock = clock;
         this.startedAt =
                 clock.instant().minusMillis(ManagementFactory.getRuntimeMXBean().getUptime());
         this.port = port;
@@ -38,13 +53,23 @@ public class LocalCenter {
         this.announcedUrl = isUrlPublic ? ownUrl : "";
     }
 
-    /** The id of its member; a new one after it has merged back into the cluster. */
+    /** The address at which other centers reach a member. */
+    public static String addressOf(ClusterMember member) {
+        return member.hazelcast()
+                .getCluster()
+                .getLocalMember()
+                .getSocketAddress()
+                .getAddress()
+                .getHostAddress();
+    }
+
+    /** The id of its member; a new one after it has rejoined the cluster. */
     public UUID id() {
-        return instance.id();
+        return cluster.getLocalMember().getUuid();
     }
 
     public String city() {
-        return instance.name();
+        return city;
     }
 
     public int port() {
@@ -57,7 +82,7 @@ public class LocalCenter {
         return announced.isEmpty() ? ownUrl : announced;
     }
 
-    /** When this process started, on the cluster's clock. */
+    /** When this process started. */
     public Instant startedAt() {
         return startedAt;
     }
@@ -75,25 +100,39 @@ public class LocalCenter {
                 report,
                 cpuSeconds.perSecond(System.nanoTime(), system.getProcessCpuTime() / 1e9),
                 all.subList(Math.max(0, all.size() - KEPT_TAKEOVERS), all.size()));
-        instance.announce();
+        announce();
     }
 
-    Center withFigures(Instance status) {
+    /** This event comes before the web server stops, so open pages still show the shutdown. */
+    @EventListener(ContextClosedEvent.class)
+    void announceStop() {
+        isLeaving = true;
+        if (member.hazelcast().getLifecycleService().isRunning()) {
+            announce();
+        }
+    }
+
+    @EventListener({ApplicationStartedEvent.class, ClusterMember.Event.class})
+    void announce() {
+        member.announce(status());
+    }
+
+    /** Its state says only whether it is leaving. {@link Centers} gets the other states from the library. */
+    Center status() {
         Figures figures = latest;
         return new Center(
-                status.id(),
-                status.name(),
+                id(),
+                city,
                 announcedUrl,
-                status.state(),
-                status.state() == Instance.State.DRAINED ? 0 : figures.report().heroes(), // the report may be older
+                isLeaving ? Center.State.LEAVING : Center.State.ACTIVE,
+                figures.report().heroes(),
                 figures.report().turnsPerSecond(),
                 startedAt,
                 true,
                 figures.cores(),
-                status.reportedAt(),
+                clock.instant(),
                 figures.takeovers(),
-                instance.lossAt(),
-                status.maxHeap(),
+                member.lossAt(),
                 pod);
     }
 }

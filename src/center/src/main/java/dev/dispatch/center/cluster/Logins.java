@@ -8,12 +8,16 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.map.IMap;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import com.hazelcast.spi.merge.ExpirationTimeMergePolicy;
+import dev.dispatch.hook.ClusterMember;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.retry.RetryException;
 import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
@@ -22,8 +26,9 @@ import org.springframework.stereotype.Component;
 /**
  * The logins of browsers, which all centers share in memory. Thread-safe.
  *
- * <p>A login counts only while it is listed here. So nothing has to be stored: a full stop ends all logins, and no loss
- * of data can undo a logout. Each method throws {@link WorkersUnavailableException} if the cluster does not answer.
+ * <p>A login counts only while it is listed here. So nothing has to be stored: a full stop ends all logins. A logout is
+ * undone only if its center is cut off, and stops before it rejoins. Each method throws
+ * {@link WorkersUnavailableException} if the cluster does not answer.
  */
 @Component
 public class Logins {
@@ -42,6 +47,9 @@ public class Logins {
 
     /** True for an active login, and false for the tombstone of an ended one. */
     private final IMap<UUID, Boolean> logins;
+
+    /** The logins that have ended at this center, with the {@code nanoTime} of their end. */
+    private final Map<UUID, Long> endedHere = new ConcurrentHashMap<>();
 
     Logins(HazelcastInstance hazelcast) {
         logins = hazelcast.getMap(MAP);
@@ -65,6 +73,21 @@ public class Logins {
 
     /** Ends a login. When this method returns, no center of the cluster accepts that login any more. */
     public void end(UUID id) {
+        long now = System.nanoTime();
+        endedHere.values().removeIf(endedAt -> now - endedAt > LIFETIME.toNanos());
+        endedHere.put(id, now);
+        addTombstone(id);
+    }
+
+    /** With a store, the losing side of a split drops its data instead of merging it. */
+    @EventListener
+    void on(ClusterMember.Event event) {
+        if (event == ClusterMember.Event.REJOINED) {
+            endedHere.keySet().forEach(this::addTombstone);
+        }
+    }
+
+    private void addTombstone(UUID id) {
         // The tombstone expires later than the login, so it wins the merge after a split brain
         set(id, false, LIFETIME.multipliedBy(2));
     }

@@ -1,7 +1,9 @@
 package dev.dispatch.center.cluster;
 
+import com.hazelcast.nio.serialization.compact.CompactReader;
+import com.hazelcast.nio.serialization.compact.CompactSerializer;
+import com.hazelcast.nio.serialization.compact.CompactWriter;
 import com.hazelcast.spring.context.SpringAware;
-import dev.dispatch.grid.member.CompactType;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
@@ -17,9 +19,6 @@ import org.springframework.context.ApplicationEventPublisherAware;
 @SpringAware
 final class ShutdownTask implements Runnable, ApplicationEventPublisherAware {
 
-    static final CompactType<ShutdownTask> TYPE = new CompactType<>(
-            "dispatch.shutdown-task", new ShutdownTask(), in -> new ShutdownTask(), (out, task) -> {});
-
     private @Nullable ApplicationEventPublisher events;
 
     @Override
@@ -30,5 +29,26 @@ final class ShutdownTask implements Runnable, ApplicationEventPublisherAware {
     @Override
     public void run() {
         Objects.requireNonNull(events).publishEvent(new ShutdownRequested());
+    }
+
+    /** Members build only the types that have a serializer. This task has no fields. */
+    static final class Serializer implements CompactSerializer<ShutdownTask> {
+        @Override
+        public ShutdownTask read(CompactReader in) {
+            return new ShutdownTask();
+        }
+
+        @Override
+        public void write(CompactWriter out, ShutdownTask task) {}
+
+        @Override
+        public String getTypeName() {
+            return "dispatch.shutdown-task";
+        }
+
+        @Override
+        public Class<ShutdownTask> getCompactClass() {
+            return ShutdownTask.class;
+        }
     }
 }

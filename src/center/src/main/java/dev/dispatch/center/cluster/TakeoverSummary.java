@@ -1,6 +1,5 @@
 package dev.dispatch.center.cluster;
 
-import dev.dispatch.grid.roster.Placement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -21,13 +20,13 @@ public record TakeoverSummary(
         List<String> to,
         long heroes,
         long gapMillis,
-        Placement.Reason reason,
+        Takeover.Reason reason,
         boolean complete) {
     /** Takeovers of different centers within this time may have the same cause. */
     private static final Duration SAME_CAUSE = Duration.ofSeconds(15);
 
-    /** A loss is recorded before the takeover that follows it, by at most this time. */
-    private static final Duration LOSS_BEFORE_TAKEOVER = Duration.ofSeconds(30);
+    /** A takeover waits for the turns of its heroes, but no longer than the lost center is remembered. */
+    private static final Duration LOSS_BEFORE_TAKEOVER = Centers.KEPT;
 
     /** The latest takeover with all others of the same cause. */
     static Optional<TakeoverSummary> last(List<Takeover> takeovers, long lossAt) {
@@ -46,7 +45,7 @@ public record TakeoverSummary(
     }
 
     private static boolean hasSameCause(Takeover one, Takeover last) {
-        boolean samePlace = last.reason() == Placement.Reason.REBALANCE
+        boolean samePlace = last.reason() == Takeover.Reason.REBALANCE
                 ? one.to().equals(last.to())
                 : one.from().equals(last.from());
         return samePlace

@@ -1,6 +1,6 @@
 /**
- * Forms the cluster of centers; begin with {@code MemberConfiguration}. {@link Centers} knows the other centers, with
- * their addresses, their figures and their takeovers.
+ * The centers of the cluster. {@link Centers} knows them, with their addresses, their figures and their takeovers.
+ * {@code CenterProgram} connects a center to the Hazelcast member of the library.
  */
 @NullMarked
 package dev.dispatch.center.cluster;

@@ -11,21 +11,14 @@ import org.springframework.util.StringUtils;
  * <p>{@link Action} lists the types of entries. A termination in the browser has only the entry
  * {@code TERMINATION_PLANNED}, because the user can still undo it.
  *
- * @param wallTime only for display, as in a {@link FeedEvent}
  * @param user the name of the user; "nobody" without a login
  * @param address where the request came from: the IP address of a client, or of a proxy that is not trusted
  * @param center the city of the center that got the request
  * @param subject what the text is about, such as the name of a hero
  */
 public record AuditEntry(
-        Instant at,
-        Instant wallTime,
-        String user,
-        Action action,
-        Outcome outcome,
-        String subject,
-        String address,
-        String center) {
+        Instant at, String user, Action action, Outcome outcome, String subject, String address, String center) {
+
     public AuditEntry {
         outcome = Objects.requireNonNullElse(outcome, Outcome.UNKNOWN); // a newer center may know more
     }

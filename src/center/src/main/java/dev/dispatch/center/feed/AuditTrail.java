@@ -1,8 +1,8 @@
 package dev.dispatch.center.feed;
 
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.center.cluster.TaskFailures;
 import dev.dispatch.center.feed.AuditEntry.Outcome;
-import dev.dispatch.grid.metrics.TaskFailures;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -16,7 +16,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.actuate.audit.AuditEvent;
 import org.springframework.boot.actuate.audit.AuditEventRepository;
-import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
@@ -27,7 +26,6 @@ import org.springframework.stereotype.Component;
  * requests, which anybody can cause, have their own ring buffer, so that they never displace changes. Thread-safe.
  */
 @Component
-@DependsOn("centers") // after a city is claimed, there is a data member to hold the ring buffer
 public class AuditTrail implements AuditEventRepository {
     static final String CHANGES = "audit";
     static final String FAILURES = "audit-failures";

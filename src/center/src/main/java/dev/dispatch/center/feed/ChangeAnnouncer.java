@@ -3,10 +3,10 @@ package dev.dispatch.center.feed;
 import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.cluster.Takeover;
-import dev.dispatch.center.superhero.registry.HeroEvent;
-import dev.dispatch.grid.cluster.Announcements;
-import dev.dispatch.grid.cluster.InstanceEvent;
-import dev.dispatch.grid.metrics.TaskFailures;
+import dev.dispatch.center.cluster.TaskFailures;
+import dev.dispatch.center.superhero.HeroEvent;
+import dev.dispatch.hook.ClusterMember;
+import dev.dispatch.worker.InstanceChangedEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -25,23 +25,22 @@ import org.springframework.util.ErrorHandler;
 public class ChangeAnnouncer {
 
     /** The application event. It is not added to the feed. */
-    public static final FeedEvent CHANGED =
-            new FeedEvent(Instant.EPOCH, Instant.EPOCH, FeedEvent.Type.OTHER, "changed", null, null);
+    public static final FeedEvent CHANGED = new FeedEvent(Instant.EPOCH, FeedEvent.Type.OTHER, "changed", null, null);
 
     /** With more heroes, a refresh costs too much to follow their changes. */
     private static final long MAX_HEROES = 10_000;
 
     private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 
-    private final Announcements announcements;
+    private final ClusterMember member;
     private final Centers centers;
     private final ErrorHandler failures;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean closed;
     private volatile long nextAt = System.nanoTime();
 
-    ChangeAnnouncer(Announcements announcements, Centers centers, TaskFailures failures) {
-        this.announcements = announcements;
+    ChangeAnnouncer(ClusterMember member, Centers centers, TaskFailures failures) {
+        this.member = member;
         this.centers = centers;
         this.failures = failures.of("feed");
     }
@@ -59,7 +58,7 @@ public class ChangeAnnouncer {
         }
     }
 
-    @EventListener({InstanceEvent.class, Takeover.class})
+    @EventListener({InstanceChangedEvent.class, ClusterMember.Event.class, Takeover.class})
     void announce() {
         if (scheduled.compareAndSet(false, true)) {
             CompletableFuture.delayedExecutor(nextAt - System.nanoTime(), TimeUnit.NANOSECONDS)
@@ -72,7 +71,7 @@ public class ChangeAnnouncer {
         scheduled.set(false);
         try {
             if (!closed) {
-                announcements.announce(CHANGED);
+                member.announce(CHANGED);
             }
         } catch (RuntimeException e) {
             failures.handleError(e);

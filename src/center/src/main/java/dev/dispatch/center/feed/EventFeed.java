@@ -8,13 +8,14 @@ import static dev.dispatch.center.feed.FeedEvent.Type.CENTER_RESUMED;
 import static dev.dispatch.center.feed.FeedEvent.Type.REHOMED;
 
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.cluster.Takeover;
+import dev.dispatch.center.cluster.TaskFailures;
 import dev.dispatch.center.settings.CountFormat;
-import dev.dispatch.center.superhero.registry.HeroEvent;
-import dev.dispatch.center.superhero.registry.HeroEvent.Fallen.Fall;
-import dev.dispatch.grid.cluster.InstanceEvent;
-import dev.dispatch.grid.metrics.TaskFailures;
-import java.time.Duration;
+import dev.dispatch.center.superhero.HeroEvent;
+import dev.dispatch.center.superhero.HeroEvent.Fallen.Fall;
+import dev.dispatch.hook.ClusterMember;
+import dev.dispatch.worker.InstanceChangedEvent;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -23,7 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.annotation.DependsOn;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
@@ -34,7 +35,6 @@ import org.springframework.stereotype.Component;
  * more frequent events of heroes never displace them.
  */
 @Component
-@DependsOn("centers") // after a city is claimed, there is a data member to hold the ring buffers
 public class EventFeed {
     /** The number of hero events that are kept, and the largest limit of a read. */
     public static final int CAPACITY = 2_000;
@@ -50,10 +50,12 @@ public class EventFeed {
 
     private final EventLog<FeedEvent> heroEvents;
     private final EventLog<FeedEvent> centerEvents;
+    private final Centers centers;
     private final InstantSource clock;
 
-    EventFeed(HazelcastInstance hazelcast, InstantSource clusterClock, TaskFailures failures) {
-        this.clock = clusterClock;
+    EventFeed(HazelcastInstance hazelcast, Centers centers, InstantSource clock, TaskFailures failures) {
+        this.centers = centers;
+        this.clock = clock;
         this.heroEvents = new EventLog<>(hazelcast, HEROES, "feed", failures);
         this.centerEvents = new EventLog<>(hazelcast, CENTERS, "feed", failures);
     }
@@ -74,34 +76,33 @@ public class EventFeed {
                 .toList();
     }
 
-    @EventListener
-    void on(InstanceEvent.Joined event) {
-        add(FeedEvent.Type.CENTER_JOINED, event.name() + " joined", null, event.name());
+    @EventListener(ApplicationStartedEvent.class)
+    void onStart() {
+        addAbout(centers.self().city(), CENTER_JOINED, "joined");
     }
 
     @EventListener
-    void on(InstanceEvent.Rejoined event) {
-        add(FeedEvent.Type.CENTER_JOINED, event.name() + " rejoined after a split", null, event.name());
+    void on(ClusterMember.Event event) {
+        String city = centers.self().city();
+        switch (event) {
+            case REJOINED -> addAbout(city, CENTER_JOINED, "rejoined after a split");
+            case DRAINED -> addAbout(city, CENTER_DRAINED, "was drained");
+            case RESUMED -> addAbout(city, CENTER_RESUMED, "takes superheroes again");
+        }
     }
 
+    /** Each center sees a departure, but only one reports it. */
     @EventListener
-    void on(InstanceEvent.Left event) {
-        add(FeedEvent.Type.CENTER_LEFT, event.name() + " left", null, event.name());
+    void on(InstanceChangedEvent event) {
+        if (event.change() == InstanceChangedEvent.Change.LEFT && centers.isOldest()) {
+            addAbout(event.name(), CENTER_LEFT, "left");
+        } else if (event.change() == InstanceChangedEvent.Change.LOST && centers.isOldest()) {
+            addAbout(event.name(), CENTER_LOST, "was lost");
+        }
     }
 
-    @EventListener
-    void on(InstanceEvent.Lost event) {
-        add(FeedEvent.Type.CENTER_LOST, event.name() + " was lost", null, event.name());
-    }
-
-    @EventListener
-    void on(InstanceEvent.Drained event) {
-        add(CENTER_DRAINED, event.name() + " was drained", null, event.name());
-    }
-
-    @EventListener
-    void on(InstanceEvent.Resumed event) {
-        add(CENTER_RESUMED, event.name() + " takes superheroes again", null, event.name());
+    private void addAbout(String city, FeedEvent.Type type, String text) {
+        add(type, city + " " + text, null, city);
     }
 
     @EventListener
@@ -127,11 +128,7 @@ public class EventFeed {
 
     @EventListener
     void on(HeroEvent.Restored event) {
-        String text = "%s restored from %s in %.1f s"
-                .formatted(
-                        CountFormat.superheroes(event.count()),
-                        event.store(),
-                        event.took().toMillis() / 1e3);
+        String text = CountFormat.superheroes(event.count()) + " restored from " + event.store();
         add(FeedEvent.Type.RESTORED, text, null, event.center());
     }
 
@@ -163,8 +160,7 @@ public class EventFeed {
     }
 
     private void add(Instant at, FeedEvent.Type type, String text, @Nullable String hero, String center) {
-        Duration age = Duration.between(at, clock.instant());
-        add(new FeedEvent(at, Instant.now().minus(age), type, text, hero, center));
+        add(new FeedEvent(at, type, text, hero, center));
     }
 
     void add(FeedEvent event) {

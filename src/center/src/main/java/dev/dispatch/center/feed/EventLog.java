@@ -5,7 +5,7 @@ import com.hazelcast.ringbuffer.OverflowPolicy;
 import com.hazelcast.ringbuffer.ReadResultSet;
 import com.hazelcast.ringbuffer.Ringbuffer;
 import dev.dispatch.center.cluster.BackgroundQuery;
-import dev.dispatch.grid.metrics.TaskFailures;
+import dev.dispatch.center.cluster.TaskFailures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

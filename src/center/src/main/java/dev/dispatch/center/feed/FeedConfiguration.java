@@ -1,11 +1,9 @@
 package dev.dispatch.center.feed;
 
-import static dev.dispatch.grid.member.RecordCodec.recordType;
-
 import com.hazelcast.config.RingbufferConfig;
-import dev.dispatch.grid.member.CompactType;
-import dev.dispatch.grid.member.MemberConfigCustomizer;
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.center.cluster.SharedData;
+import dev.dispatch.hook.Program;
+import dev.dispatch.settings.DispatchProperties;
 import java.util.List;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -13,7 +11,7 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 class FeedConfiguration {
     @Bean
-    MemberConfigCustomizer feedData(DispatchProperties properties) {
+    SharedData feedData(DispatchProperties properties) {
         return config -> {
             int backups = properties.cluster().backups();
             List.of(
@@ -22,11 +20,8 @@ class FeedConfiguration {
                             new RingbufferConfig(AuditTrail.CHANGES).setCapacity(2_000),
                             new RingbufferConfig(AuditTrail.FAILURES).setCapacity(500))
                     .forEach(ring -> config.addRingBufferConfig(ring.setBackupCount(backups)));
-            CompactType.register(
-                    config,
-                    List.of(
-                            recordType("dispatch.event", FeedEvent.class),
-                            recordType("dispatch.audit-entry", AuditEntry.class)));
+            Program.register(config, "dispatch.event", FeedEvent.class);
+            Program.register(config, "dispatch.audit-entry", AuditEntry.class);
         };
     }
 }

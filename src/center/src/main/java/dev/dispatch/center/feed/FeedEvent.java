@@ -1,21 +1,18 @@
 package dev.dispatch.center.feed;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An event of the cluster.
  *
- * @param at when it was noticed, by the cluster's clock
- * @param wallTime the same moment by the machine's clock, only for display. The cluster's clock stops while the machine
- *     sleeps
+ * @param at when it was noticed
  * @param hero the name of the hero, if the event is about a single one
  * @param center the city of the center where it happened, if there is one
  */
 public record FeedEvent(
         Instant at,
-        @JsonIgnore Instant wallTime,
+
         Type type,
         String text,
         @Nullable String hero,

@@ -3,25 +3,21 @@ package dev.dispatch.center.operations;
 import dev.dispatch.center.cluster.BackupSafety;
 import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.cluster.Centers;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.LocalInstance;
-import dev.dispatch.grid.cluster.checks.AloneCheck;
-import dev.dispatch.grid.registry.Rosters;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.DispatchProperties.Cluster;
-import dev.dispatch.grid.settings.DispatchProperties.Discovery;
-import dev.dispatch.grid.store.StoreStatus;
+import dev.dispatch.center.cluster.LocalCenter;
+import dev.dispatch.hook.ClusterMember;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.DispatchProperties.Discovery;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.stereotype.Component;
 
 /**
- * Up if this center has joined, is not leaving, others can reach it, the cluster has enough centers to take turns and
- * commands, the heroes have been loaded from the store, and their backups have been safe since the join. So a rolling
- * restart may go on when it is up.
+ * Up if this center has joined, is not leaving, others can reach it, the store lets it act, the cluster has enough
+ * centers to take turns and commands, the heroes have been loaded from the store, and their backups have been safe
+ * since the join. So a rolling restart may go on when it is up.
  *
  * <p>A center without others is up, too: it can be the first one or the last survivor. So is one whose store fails
  * later: heroes in memory go on. A drained center is up, because it serves requests.
@@ -29,44 +25,40 @@ import org.springframework.stereotype.Component;
 @Component
 class CenterHealthIndicator extends AbstractHealthIndicator {
     private final Centers centers;
-    private final Rosters rosters;
-    private final StoreStatus store;
+    private final ClusterMember member;
     private final BackupSafety backups;
-    private final AloneCheck alone;
-    private final Cluster cluster;
+    private final DispatchProperties.Cluster cluster;
 
-    CenterHealthIndicator(
-            Centers centers,
-            Rosters rosters,
-            StoreStatus store,
-            BackupSafety backups,
-            AloneCheck alone,
-            DispatchProperties properties) {
+    CenterHealthIndicator(Centers centers, ClusterMember member, BackupSafety backups, DispatchProperties properties) {
         super("Could not check the cluster");
         this.centers = centers;
-        this.rosters = rosters;
-        this.store = store;
+        this.member = member;
         this.backups = backups;
-        this.alone = alone;
         this.cluster = properties.cluster();
     }
 
     @Override
     protected void doHealthCheck(Health.Builder builder) {
-        LocalInstance self = centers.instances().self();
         List<Center> all = centers.all();
-        boolean active = all.stream().anyMatch(center -> center.self() && center.state() != Instance.State.LEAVING);
-        boolean enough = centers.instances().gate().hasEnoughInstances();
-        boolean reachable = self.hasAddress();
-        boolean loaded = rosters.wereLoaded();
+        boolean active = all.stream().anyMatch(center -> center.self() && center.state() != Center.State.LEAVING);
+        boolean enough = centers.shortage().isEmpty();
+        Optional<String> denial = centers.denial();
+        boolean reachable = member.hasAddress();
+        boolean loaded = member.areWorkersLoaded();
         boolean rebalanced = active && backups.wereBackupsSafe();
-        builder.status(rebalanced && enough && reachable && loaded ? Status.UP : Status.OUT_OF_SERVICE)
-                .withDetail("city", self.name())
+        builder.status(
+                        rebalanced && enough && denial.isEmpty() && reachable && loaded
+                                ? Status.UP
+                                : Status.OUT_OF_SERVICE)
+                .withDetail("city", centers.self().city())
                 .withDetail("active", active)
                 .withDetail("enoughCenters", enough)
-                .withDetail("address", self.address() + (reachable ? "" : " is no longer an address of this machine"));
+                .withDetail(
+                        "address",
+                        LocalCenter.addressOf(member) + (reachable ? "" : " is no longer an address of this machine"));
+        denial.ifPresent(reason -> builder.withDetail("denial", reason));
         if (!loaded) {
-            String failure = store.failure();
+            String failure = member.storeFailure();
             builder.withDetail("heroes", "not loaded yet" + (failure == null ? "" : ": " + failure));
         }
         if (active && !rebalanced) {
@@ -76,8 +68,7 @@ class CenterHealthIndicator extends AbstractHealthIndicator {
             String place = cluster.discovery() == Discovery.MULTICAST
                     ? "multicast"
                     : "DISPATCH_CLUSTER_MEMBERS=" + String.join(",", cluster.members());
-            builder.withDetail(
-                    "alone", Objects.requireNonNullElse(alone.warning(), "no other center answers at " + place));
+            builder.withDetail("alone", centers.aloneWarning().orElse("no other center answers at " + place));
         }
     }
 }

@@ -3,12 +3,10 @@ package dev.dispatch.center.operations;
 import dev.dispatch.center.cluster.LocalCenter;
 import dev.dispatch.center.cluster.ShutdownRequested;
 import dev.dispatch.center.cluster.Takeover;
+import dev.dispatch.center.cluster.TaskFailures;
 import dev.dispatch.center.settings.CountFormat;
-import dev.dispatch.grid.cluster.InstanceEvent.Left;
-import dev.dispatch.grid.cluster.InstanceEvent.Lost;
-import dev.dispatch.grid.metrics.TaskFailures;
-import dev.dispatch.grid.settings.ProcessShutdown;
-import dev.dispatch.grid.time.Loop;
+import dev.dispatch.settings.ProcessShutdown;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
@@ -17,52 +15,55 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.stereotype.Component;
 
-/** Logs the lifecycle of this center. Only one center of the cluster logs that another one left or was lost. */
+/** Logs the lifecycle of this center. The library logs that another one left or was lost. */
 @Component
 final class CenterLog {
     private static final Logger log = LoggerFactory.getLogger(CenterLog.class);
 
-    private static final long CHECK_MILLIS = 250;
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
     /** After 5 s, the log says that the center is not ready yet. */
     private static final int CHECKS_BEFORE_NOTICE = 20;
 
     private final LocalCenter center;
     private final CenterHealthIndicator health;
-    private final Loop readinessChecks;
+    private final ThreadPoolTaskScheduler readinessChecks = new ThreadPoolTaskScheduler();
     private int failedChecks;
     private volatile boolean isShutdownRequested;
 
     CenterLog(LocalCenter center, CenterHealthIndicator health, TaskFailures failures) {
         this.center = center;
         this.health = health;
-        this.readinessChecks = new Loop("readiness-log", this::logIfReady, CHECK_MILLIS, failures.of("readiness-log"));
+        readinessChecks.setThreadNamePrefix("readiness-log-");
+        readinessChecks.setErrorHandler(failures.of("readiness-log"));
+        readinessChecks.setDaemon(true);
     }
 
     @EventListener(ApplicationReadyEvent.class)
     void awaitReadiness() {
-        readinessChecks.start();
+        readinessChecks.initialize();
+        var unused = readinessChecks.scheduleWithFixedDelay(this::logIfReady, CHECK_INTERVAL);
     }
 
     /**
      * "Ready" means what it means for {@code /readyz}. Spring is ready earlier, for example before the heroes are
      * loaded.
      */
-    private long logIfReady() {
+    private void logIfReady() {
         if (ProcessShutdown.inProgress()) {
-            readinessChecks.stop();
+            readinessChecks.initiateShutdown();
         } else if (Status.UP.equals(health.health().getStatus())) {
             log.info("{} is ready at {}", center.city(), center.url());
-            readinessChecks.stop();
+            readinessChecks.initiateShutdown();
         } else if (++failedChecks == CHECKS_BEFORE_NOTICE) {
             log.info(
                     "{} has started at {}, but is not ready yet; /actuator/health/readiness says why",
                     center.city(),
                     center.url());
         }
-        return CHECK_MILLIS;
     }
 
     @EventListener
@@ -75,16 +76,6 @@ final class CenterLog {
                 CountFormat.lateness(takeover.gapMillis()));
     }
 
-    @EventListener
-    void log(Left event) {
-        log.info("{} left the cluster; its superheroes have moved to the other centers", event.name());
-    }
-
-    @EventListener
-    void log(Lost event) {
-        log.warn("Lost {}; the other centers take over its superheroes", event.name());
-    }
-
     /** Runs before {@link GracefulExit} begins the shutdown. */
     @EventListener(ShutdownRequested.class)
     @Order(Ordered.HIGHEST_PRECEDENCE)
@@ -94,7 +85,7 @@ final class CenterLog {
 
     @EventListener(ContextClosedEvent.class)
     void logShutdown() {
-        readinessChecks.stop();
+        readinessChecks.initiateShutdown();
         log.info(
                 "{} is shutting down{}; its superheroes move to the other centers",
                 center.city(),

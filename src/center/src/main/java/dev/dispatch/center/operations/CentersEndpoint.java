@@ -2,7 +2,7 @@ package dev.dispatch.center.operations;
 
 import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.cluster.Centers;
-import dev.dispatch.grid.cluster.DrainRefusedException;
+import dev.dispatch.center.cluster.DrainRefusedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +33,7 @@ record CentersEndpoint(Centers centers) {
             return new WebEndpointResponse<>(HttpStatus.NOT_FOUND.value());
         }
         try {
-            centers.instances().control().setDrained(center, action.equals("drain"));
+            centers.setDrained(center, action.equals("drain"));
             return new WebEndpointResponse<>(HttpStatus.ACCEPTED.value());
         } catch (DrainRefusedException e) {
             return new WebEndpointResponse<>(

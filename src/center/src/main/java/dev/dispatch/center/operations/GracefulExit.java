@@ -1,10 +1,10 @@
 package dev.dispatch.center.operations;
 
+import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.cluster.ShutdownRequested;
 import dev.dispatch.center.settings.CenterProperties;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.settings.ProcessShutdown;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.ProcessShutdown;
+import dev.dispatch.settings.StartRefusedException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.EventListener;
@@ -27,13 +28,13 @@ class GracefulExit {
     private static final Logger log = LoggerFactory.getLogger(GracefulExit.class);
 
     private final ApplicationContext context;
-    private final Instances instances;
+    private final Centers centers;
     private final Duration delay;
     private final AtomicBoolean isRequested = new AtomicBoolean();
 
-    GracefulExit(ApplicationContext context, Instances instances, CenterProperties settings) {
+    GracefulExit(ApplicationContext context, Centers centers, CenterProperties settings) {
         this.context = context;
-        this.instances = instances;
+        this.centers = centers;
         this.delay = settings.shutdownDelay();
     }
 
@@ -59,18 +60,20 @@ class GracefulExit {
      * This center stays active during the delay. Without a reservation, others would count on it to take their heroes.
      */
     private void reserveShutdown() {
-        var unused = CompletableFuture.runAsync(() ->
-                        instances.control().reserveShutdown(instances.self().id()))
+        var unused = CompletableFuture.runAsync(
+                        () -> centers.reserveShutdown(centers.self().id()))
                 .exceptionally(failure -> {
                     log.debug("Could not reserve the shutdown; this center stops anyway", failure);
                     return null;
                 });
     }
 
+    /** The library has logged the reason. */
     @EventListener
-    void on(StartRefusedException refusal) {
-        log.error("{}; this center leaves", refusal.getMessage());
-        exit(1);
+    void on(AvailabilityChangeEvent<LivenessState> event) {
+        if (event.getSource() instanceof StartRefusedException) {
+            exit(1);
+        }
     }
 
     void exit(int status) {

@@ -1,7 +1,7 @@
 package dev.dispatch.center.operations;
 
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.ListenAddress;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.ListenAddress;
 import org.springframework.boot.actuate.autoconfigure.web.server.ConditionalOnManagementPort;
 import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortType;
 import org.springframework.boot.actuate.autoconfigure.web.server.ManagementServerProperties;

@@ -1,35 +1,27 @@
 package dev.dispatch.center.operations;
 
 import dev.dispatch.center.cluster.BackupSafety;
+import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.cluster.LocalCenter;
 import dev.dispatch.center.operations.workarounds.UnreadLog;
-import dev.dispatch.center.superhero.patrol.PatrolMetrics;
-import dev.dispatch.center.superhero.roster.TurnReport.Lateness;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.checks.AloneCheck;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.prometheus.metrics.model.registry.Collector;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.DoubleStream;
 import org.springframework.boot.actuate.info.InfoContributor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * The metrics and info of this center; patrol and live updates register their own. None is tagged by hero: there can be
- * a million.
+ * The metrics and info of this center; patrol and live updates register their own. None is tagged by hero, because
+ * there can be very many.
  */
 @Configuration(proxyBeanMethods = false)
 class MetricsConfiguration {
     @Bean
-    MeterBinder centerMetrics(Centers centers, BackupSafety backups, AloneCheck alone) {
+    MeterBinder centerMetrics(Centers centers, BackupSafety backups) {
         return registry -> {
             Gauge.builder("dispatch.center", () -> 1)
                     .description("Always 1; the tag is the city of this center")
@@ -38,12 +30,15 @@ class MetricsConfiguration {
             Gauge.builder("dispatch.centers", () -> centers.all().size())
                     .description("Centers in the cluster, as seen from here")
                     .register(registry);
-            Gauge.builder("dispatch.center.alone", () -> alone.warning() == null ? 0 : 1)
+            Gauge.builder("dispatch.center.alone", () -> centers.aloneWarning().isEmpty() ? 0 : 1)
                     .description("1 if this center expects others and finds none, else 0")
                     .register(registry);
             Gauge.builder(
                             "dispatch.center.drained",
-                            () -> centers.instances().self().state() == Instance.State.DRAINED ? 1 : 0)
+                            () -> centers.all().stream()
+                                            .anyMatch(center -> center.self() && center.state() == Center.State.DRAINED)
+                                    ? 1
+                                    : 0)
                     .description("1 if this center is drained, else 0")
                     .register(registry);
             Gauge.builder("dispatch.backups.safe", () -> backups.areBackupsSafe() ? 1 : 0)
@@ -62,28 +57,5 @@ class MetricsConfiguration {
         return info -> info.withDetail(
                 "center",
                 Map.of("id", self.id(), "city", self.city(), "url", self.url(), "startedAt", self.startedAt()));
-    }
-
-    /**
-     * Exports the turn lateness. Rosters count turns into buckets, and Micrometer's histograms take only single values.
-     */
-    @Bean
-    Collector turnLateness(PatrolMetrics patrol, PrometheusRegistry registry) {
-        DoubleStream bounds = Lateness.BOUNDS_MILLIS.stream().mapToDouble(millis -> millis / 1e3);
-        double[] upperBounds = DoubleStream.concat(bounds, DoubleStream.of(Double.POSITIVE_INFINITY))
-                .toArray();
-        Collector collector = () -> {
-            Lateness lateness = patrol.lateness();
-            return HistogramSnapshot.builder()
-                    .name("dispatch_turn_lateness_seconds")
-                    .help("Time from the deadline of a turn to the turn")
-                    .dataPoint(HistogramSnapshot.HistogramDataPointSnapshot.builder()
-                            .classicHistogramBuckets(ClassicHistogramBuckets.of(upperBounds, lateness.counts()))
-                            .sum(lateness.sumMillis() / 1e3)
-                            .build())
-                    .build();
-        };
-        registry.register(collector);
-        return collector;
     }
 }

@@ -1,6 +1,6 @@
 package dev.dispatch.center.operations;
 
-import dev.dispatch.grid.cluster.checks.AloneCheck;
+import dev.dispatch.center.cluster.Centers;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.stereotype.Component;
@@ -10,12 +10,12 @@ import org.springframework.stereotype.Component;
  * restart would not help.
  */
 @Component
-record OthersHealthIndicator(AloneCheck alone) implements HealthIndicator {
+record OthersHealthIndicator(Centers centers) implements HealthIndicator {
     @Override
     public Health health() {
-        String warning = alone.warning();
-        return warning == null
-                ? Health.up().build()
-                : Health.status("ALONE").withDetail("alone", warning).build();
+        return centers.aloneWarning()
+                .map(warning -> Health.status("ALONE").withDetail("alone", warning))
+                .orElse(Health.up())
+                .build();
     }
 }

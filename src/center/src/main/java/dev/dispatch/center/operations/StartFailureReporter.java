@@ -1,9 +1,9 @@
 package dev.dispatch.center.operations;
 
 import dev.dispatch.center.settings.CenterTerms;
-import dev.dispatch.grid.settings.InvalidSettingsException;
-import dev.dispatch.grid.settings.ProcessShutdown;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.InvalidSettingsException;
+import dev.dispatch.settings.ProcessShutdown;
+import dev.dispatch.settings.StartRefusedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,10 +45,10 @@ class StartFailureReporter implements SpringBootExceptionReporter {
             return null;
         }
         if (failure instanceof InvalidSettingsException invalid) {
-            return invalid.describe(CenterTerms::variable);
+            return CenterTerms.of(invalid.describe(CenterTerms::variable));
         }
         if (failure instanceof StartRefusedException) {
-            return failure.getMessage();
+            return CenterTerms.of(failure.getMessage());
         }
         if (failure instanceof BindException invalid
                 && (PREFIX.equals(invalid.getName()) || PREFIX.isAncestorOf(invalid.getName()))) {

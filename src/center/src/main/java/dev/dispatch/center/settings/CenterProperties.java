@@ -1,7 +1,7 @@
 package dev.dispatch.center.settings;
 
-import dev.dispatch.grid.settings.InvalidSettingsException;
-import dev.dispatch.grid.settings.SettingsValidator;
+import dev.dispatch.settings.InvalidSettingsException;
+import dev.dispatch.settings.SettingsValidator;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *   <li>If the bind address is IPv6, open the page by a host name, or it cannot fail over.
  *   <li>The shutdown delay lets load balancers remove the center. SIGTERM has no such delay.
  *   <li>With a failure detection above 10 s, requests for the heroes of a lost center can get 503.
- *   <li>A hero's first turn comes up to 0.5 s before the end of its interval.
+ *   <li>A hero's second turn can come up to 0.5 s before the end of its interval.
  *   <li>An {@code application.yaml}, or a setting below {@code spring}, {@code server}, {@code management} or
  *       {@code springdoc}, turns Spring AOT off and slows the start.
  *   <li>A start is quick only if {@code bin/build} had the same {@code JAVA_HOME} and {@code DISPATCH_JAVA_OPTS} as the
@@ -45,7 +45,7 @@ public record CenterProperties(
         @DefaultValue List<String> allowedHosts,
         @DefaultValue List<String> trustedProxies,
         @DefaultValue("0s") Duration shutdownDelay,
-        @DefaultValue Patrol patrol,
+
         @DefaultValue Hero hero,
         @DefaultValue Store store,
         @DefaultValue Oidc oidc,
@@ -66,7 +66,6 @@ public record CenterProperties(
         limits.range("port", port == null ? 0 : port, 0, SettingsValidator.MAX_PORT);
         // The reservation of a shutdown expires after a minute
         limits.range("shutdown-delay", shutdownDelay, 0, ChronoUnit.SECONDS, 45, ChronoUnit.SECONDS);
-        limits.range("patrol.beat", patrol.beat(), 10, ChronoUnit.MILLIS, 1, ChronoUnit.SECONDS);
         limits.range("hero.turn-interval", hero.turnInterval(), 50, ChronoUnit.MILLIS, 24, ChronoUnit.HOURS);
         limits.range("hero.rest-probability", hero.restProbability(), 0, 1);
         limits.range("hero.win-probability", hero.winProbability(), 0, 1);
@@ -100,24 +99,12 @@ public record CenterProperties(
     /**
      * What the store does with heroes, which must be the same for all centers of a cluster.
      *
-     * @param afterOutage what becomes of the time in which no center was up
-     * @param acceptRules whether the rules of a turn may differ from those by which the stored heroes have lived
      * @param retention how long heroes that ended are kept
      */
-    public record Store(
-            @DefaultValue("resume") AfterOutage afterOutage,
-            @DefaultValue("false") boolean acceptRules,
-            @DefaultValue("30d") Duration retention) {}
+    public record Store(@DefaultValue("30d") Duration retention) {}
 
     /**
-     * The loop that runs due turns.
-     *
-     * @param beat shortest time between two beats
-     */
-    public record Patrol(@DefaultValue("100ms") Duration beat) {}
-
-    /**
-     * The rules of a turn, which must be the same on all centers of a cluster.
+     * The rules of the turns at this center. A rolling restart changes them for the whole cluster.
      *
      * @param turnInterval time between two turns of a superhero
      * @param restProbability the probability of a rest instead of a fight
@@ -167,11 +154,5 @@ public record CenterProperties(
         public String toString() {
             return "the settings of monitoring";
         }
-    }
-
-    /** While no center was up, time stood still, or turns became overdue and are caught up. */
-    public enum AfterOutage {
-        RESUME,
-        CATCH_UP
     }
 }

@@ -1,7 +1,7 @@
 package dev.dispatch.center.settings;
 
-import dev.dispatch.grid.settings.ListenAddress;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.ListenAddress;
+import dev.dispatch.settings.StartRefusedException;
 import java.net.InetAddress;
 import java.util.stream.IntStream;
 

@@ -1,6 +1,6 @@
 package dev.dispatch.center.settings;
 
-import dev.dispatch.grid.settings.InvalidSettingsException;
+import dev.dispatch.settings.InvalidSettingsException;
 import org.jspecify.annotations.Nullable;
 
 /** A range of at most 100 ports, both ends included. */

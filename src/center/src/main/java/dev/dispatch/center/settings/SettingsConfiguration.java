@@ -1,12 +1,10 @@
 package dev.dispatch.center.settings;
 
-import dev.dispatch.grid.member.MemberConfigCustomizer;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.InvalidSettingsException;
-import dev.dispatch.grid.settings.ListenAddress;
-import dev.dispatch.grid.settings.SettingNames;
-import dev.dispatch.grid.settings.UnitCheck;
-import dev.dispatch.grid.settings.UnknownSettings;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.InvalidSettingsException;
+import dev.dispatch.settings.SettingNames;
+import dev.dispatch.settings.UnitCheck;
+import dev.dispatch.settings.UnknownSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,20 +32,8 @@ class SettingsConfiguration {
     static BeanFactoryPostProcessor unknownSettingsCheck() {
         List<String> own = new ArrayList<>(SettingNames.of(CenterProperties.class));
         // application.yaml maps these to store.type, instance-name and cluster.minimum-instances
-        own.addAll(List.of("store", "city", "cluster.minimum-centers"));
-        return beans -> UnknownSettings.warnInProgram(beans.getBean(Environment.class), own);
-    }
-
-    /** A center would else treat prefer-stored as memory, and lose what the operator takes for stored. */
-    @Bean
-    static BeanFactoryPostProcessor acknowledgeCheck() {
-        String setting = "dispatch.store.acknowledge";
-        return beans -> {
-            String value = beans.getBean(Environment.class).getProperty(setting, "");
-            if (!value.strip().matches("(?i)(memory|stored)?")) {
-                throw new InvalidSettingsException(setting, value, "must be one of memory, stored");
-            }
-        };
+        own.addAll(List.of("store", "city", "cluster.minimum-centers", "web.enabled"));
+        return beans -> UnknownSettings.warn(beans.getBean(Environment.class), own);
     }
 
     /** If one record of settings is invalid, the same line reports the other one, too. */
@@ -85,28 +71,5 @@ class SettingsConfiguration {
             }
         }
         return found.stream().reduce(InvalidSettingsException::and);
-    }
-
-    /** The member starts after its customizers. */
-    @Bean
-    MemberConfigCustomizer addressCheck(DispatchProperties properties, CenterProperties settings) {
-        return config -> {
-            ListenAddress.requireUsable(properties);
-            requireChoiceOfStore(properties);
-            HttpAddress.requireFree(settings, ListenAddress.bindAddress(properties));
-        };
-    }
-
-    /** The default store is a file, which centers on other machines cannot share. */
-    private static void requireChoiceOfStore(DispatchProperties properties) {
-        boolean isChosen =
-                properties.store().url() != null || properties.store().type() != null;
-        if (!isChosen && !ListenAddress.bindAddress(properties).isLoopbackAddress()) {
-            throw new InvalidSettingsException(
-                    "dispatch.bind-address",
-                    properties.bindAddress(),
-                    "needs a store; set DISPATCH_STORE_URL to a PostgreSQL database, or set DISPATCH_STORE=none"
-                            + " if all heroes may be lost when the last center stops");
-        }
     }
 }

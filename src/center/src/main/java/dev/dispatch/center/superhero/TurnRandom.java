@@ -3,9 +3,8 @@ package dev.dispatch.center.superhero;
 import java.util.random.RandomGenerator;
 
 /**
- * The SplitMix64 generator (Steele, Lea, Flood 2014), reseeded for each turn from the hero and the turn's number only.
- * A turn therefore ends the same wherever it is taken: on a backup that replays it, on a center that retakes it after a
- * crash, and on both sides of a split brain.
+ * The dice of one turn: the SplitMix64 generator (Steele, Lea, Flood 2014), seeded only by the hero and the turn's
+ * number. So a turn that is repeated after a crash ends as it did before, and past turns can be computed again.
  *
  * <p>The bounded draws are implemented here because the defaults of {@link RandomGenerator} may differ between JDK
  * versions.
@@ -15,14 +14,13 @@ public final class TurnRandom implements RandomGenerator {
 
     private long state;
 
-    /** The seed of a hero, for {@link #reset}. */
-    public static long seed(String name, long enlistedAt) {
-        return mix(enlistedAt + GOLDEN_GAMMA) ^ ((long) name.hashCode() << Integer.SIZE);
+    TurnRandom(long seed, int turn) {
+        state = mix(seed ^ turn);
     }
 
-    /** Begins the numbers of a turn. */
-    public void reset(long seed, int turn) {
-        state = mix(seed ^ turn);
+    /** The seed of a hero. */
+    public static long seed(String name, long enlistedAt) {
+        return mix(enlistedAt + GOLDEN_GAMMA) ^ ((long) name.hashCode() << Integer.SIZE);
     }
 
     @Override

@@ -1,9 +1,8 @@
 /**
- * The life of a superhero. This package has the rules, in plain Java: {@link Superhero} is the state of a hero, and
- * {@link TurnRules} computes the next state.
+ * The life of a superhero. {@link HeroWorker} takes its turns, {@link Superhero} is its state, and {@link TurnRules}
+ * computes the next state. The other classes count turns and moves for the page.
  *
- * <p>Go on with the packages below, in this order: a {@code roster} holds heroes, the {@code registry} finds them, the
- * {@code patrol} takes their turns, and the {@code page} shows them.
+ * <p>Go on with the packages below: the {@code registry} enlists and finds heroes, and the {@code page} shows them.
  */
 @NullMarked
 package dev.dispatch.center.superhero;

@@ -1,7 +1,7 @@
 package dev.dispatch.center.web;
 
-import dev.dispatch.grid.member.tls.PasswordKey;
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.hook.ClusterMember;
+import dev.dispatch.settings.DispatchProperties;
 import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -31,12 +31,16 @@ public class Cookies {
     private final HttpServletResponse response;
     private final KeyBasedPersistenceTokenService signatures = new KeyBasedPersistenceTokenService();
 
-    Cookies(DispatchProperties properties, PasswordKey key, HttpServletRequest request, HttpServletResponse response) {
+    Cookies(
+            DispatchProperties properties,
+            ClusterMember member,
+            HttpServletRequest request,
+            HttpServletResponse response) {
         // percent-encoded text is allowed in the names of cookies
         this.cluster = UriUtils.encode(properties.cluster().name(), StandardCharsets.UTF_8);
         this.request = request;
         this.response = response;
-        signatures.setServerSecret(key.derive("cookies"));
+        signatures.setServerSecret(member.secret("cookies"));
         signatures.setServerInteger(1);
         signatures.setSecureRandom(new SecureRandom());
     }

@@ -1,6 +1,6 @@
 package dev.dispatch.center.web;
 
-import dev.dispatch.center.superhero.registry.PlannedTerminations;
+import dev.dispatch.center.superhero.registry.Terminations;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
@@ -43,7 +43,7 @@ public record FlashMessage(
 
     /** The grace period of a termination in seconds. */
     public long grace() {
-        return PlannedTerminations.GRACE.toSeconds();
+        return Terminations.GRACE.toSeconds();
     }
 
     /**

@@ -1,12 +1,11 @@
 package dev.dispatch.center.web;
 
 import dev.dispatch.center.feed.FeedEvent;
-import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.grid.registry.PageRequest;
-import dev.dispatch.grid.roster.WorkerOrder;
+import dev.dispatch.center.superhero.registry.HeroRegistry;
+import dev.dispatch.worker.WorkerQuery;
+import dev.dispatch.worker.Workers;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +13,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.StringJoiner;
 import java.util.TreeSet;
+import org.springframework.util.Assert;
 import org.springframework.web.util.UriComponentsBuilder;
 import org.springframework.web.util.UriUtils;
 
@@ -26,18 +26,43 @@ import org.springframework.web.util.UriUtils;
  * @param events the types of events on the same page; empty for all types
  */
 public record HeroView(
-        String search, WorkerOrder order, boolean descending, int page, int size, Set<FeedEvent.Type> events) {
-    private static final List<Integer> SIZES = List.of(10, 25, 50, 100, 250, PageRequest.MAX_SIZE);
+        String search, String order, boolean descending, int page, int size, Set<FeedEvent.Type> events) {
 
-    static final HeroView DEFAULT = new HeroView(PageRequest.DEFAULT, Set.of());
+    /** The fields by which heroes can be sorted. */
+    public static final List<String> ORDERS = List.of(
+            "name",
+            "center",
+            "turns",
+            "nextTurnAt",
+            "health",
+            "activity",
+            "fightsWon",
+            "fightsLost",
+            "rests",
+            "winRate");
+
+    private static final int MAX_SIZE = 500;
+    private static final List<Integer> SIZES = List.of(10, 25, 50, 100, 250, MAX_SIZE);
+
+    static final HeroView DEFAULT = new HeroView("", "name", false, 0, 50, Set.of());
 
     /** @throws IllegalArgumentException if a value is out of range; the message says which and what is allowed */
     public HeroView {
-        search = new PageRequest(search, order, descending, page, size).search();
+        Assert.isTrue(
+                ORDERS.contains(order), "Superheroes are sorted by one of " + ORDERS + ", not by '" + order + "'");
+        search = search(search);
+        Assert.isTrue(size >= 1 && size <= MAX_SIZE, "size must be 1 to " + MAX_SIZE + ", not " + size);
+        int lastPage = Integer.MAX_VALUE / size - 1;
+        Assert.isTrue(page >= 0 && page <= lastPage, "page must be 0 to " + lastPage + ", not " + page);
     }
 
-    private HeroView(PageRequest request, Set<FeedEvent.Type> events) {
-        this(request.search(), request.order(), request.descending(), request.page(), request.size(), events);
+    /** Checks and normalizes a part of a name. */
+    public static String search(String text) {
+        String search = Workers.normalize(text);
+        Assert.isTrue(
+                search.codePointCount(0, search.length()) <= HeroRegistry.MAX_NAME,
+                "search must have at most " + HeroRegistry.MAX_NAME + " characters");
+        return search;
     }
 
     /**
@@ -48,13 +73,40 @@ public record HeroView(
      *     allowed
      */
     public static HeroView of(Map<String, String> parameters) {
-        Map<String, String> given = new HashMap<>(parameters);
-        if (parameters.containsKey("number")) {
-            given.put("page", String.valueOf(PageRequest.number(parameters, "number", 1) - 1));
-        }
+        String sort = parameters.getOrDefault("sort", DEFAULT.order);
+        Assert.isTrue(
+                sort.matches("[^,]*(,(asc|desc))?"),
+                "sort must be a field, optionally with asc or desc, such as name,asc");
         return new HeroView(
-                PageRequest.of(given, Superhero.SORT_KEYS, "Superheroes"),
+                parameters.getOrDefault("search", ""),
+                sort.split(",", -1)[0],
+                sort.endsWith(",desc"),
+                parameters.containsKey("number")
+                        ? number(parameters, "number", 1) - 1
+                        : number(parameters, "page", DEFAULT.page),
+                number(parameters, "size", DEFAULT.size),
                 EventTypes.parse(parameters.getOrDefault("events", "")));
+    }
+
+    private static int number(Map<String, String> parameters, String name, int ifMissing) {
+        String value = parameters.get(name);
+        try {
+            return value == null ? ifMissing : Integer.parseInt(value);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(name + " must be a whole number, not '" + value + "'", e);
+        }
+    }
+
+    /** The heroes of this view, in its order. */
+    public WorkerQuery heroes() {
+        WorkerQuery found = WorkerQuery.all().nameContains(search);
+        WorkerQuery sorted = switch (order) {
+            case "name" -> found;
+            case "center" -> found.orderByInstance();
+            case "nextTurnAt" -> found.orderByNextTurn();
+            default -> found.orderBy(order);
+        };
+        return descending ? sorted.descending() : sorted;
     }
 
     /**
@@ -94,7 +146,7 @@ public record HeroView(
     }
 
     public String sort() {
-        return order.field() + (descending ? ",desc" : ",asc");
+        return order + (descending ? ",desc" : ",asc");
     }
 
     /** The page sizes to choose from, including the current one. */
@@ -119,7 +171,7 @@ public record HeroView(
     }
 
     /** Sorts by a field, or reverses the order if this view has that field already. */
-    public HeroView sortedBy(WorkerOrder order) {
+    public HeroView sortedBy(String order) {
         return new HeroView(search, order, order.equals(this.order) && !descending, 0, size, events);
     }
 }

@@ -5,13 +5,12 @@ import dev.dispatch.center.feed.AuditEntry;
 import dev.dispatch.center.feed.AuditEntry.Action;
 import dev.dispatch.center.feed.AuditEntry.Outcome;
 import dev.dispatch.center.feed.AuditTrail;
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.worker.InsufficientMemoryException;
 import dev.dispatch.worker.WorkersUnavailableException;
 import io.github.bucket4j.Bucket;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,12 +42,12 @@ public class RequestAuditor {
     RequestAuditor(
             AuditTrail trail,
             LocalCenter center,
-            InstantSource clusterClock,
+            InstantSource clock,
             HttpServletRequest current,
             DispatchProperties properties) {
         this.trail = trail;
         this.center = center;
-        this.clock = clusterClock;
+        this.clock = clock;
         this.current = current;
         this.enabled = properties.isLoginRequired();
     }
@@ -111,7 +110,6 @@ public class RequestAuditor {
         if (enabled) {
             trail.add(new AuditEntry(
                     clock.instant(),
-                    Instant.now(),
                     printable(user),
                     action,
                     outcome,

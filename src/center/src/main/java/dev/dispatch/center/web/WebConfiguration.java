@@ -2,9 +2,9 @@ package dev.dispatch.center.web;
 
 import dev.dispatch.center.cluster.LocalCenter;
 import dev.dispatch.center.settings.CenterProperties;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.ListenAddress;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.ListenAddress;
+import dev.dispatch.settings.StartRefusedException;
 import java.io.File;
 import java.util.List;
 import java.util.stream.Collectors;

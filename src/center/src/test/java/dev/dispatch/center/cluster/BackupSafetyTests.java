@@ -3,14 +3,11 @@ package dev.dispatch.center.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
-import static org.mockito.Mockito.RETURNS_MOCKS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.grid.metrics.Meters;
-import dev.dispatch.grid.metrics.TaskFailures;
 import java.time.Instant;
 import java.util.Set;
 import java.util.UUID;
@@ -26,8 +23,7 @@ class BackupSafetyTests {
     private final Semaphore answers = new Semaphore(1);
     private volatile Set<Member> members = Set.of(gotham, member());
     private volatile Instant now = Instant.EPOCH;
-    private final BackupSafety backups =
-            new BackupSafety(hazelcast, () -> now, new TaskFailures(mock(Meters.class, RETURNS_MOCKS)));
+    private final BackupSafety backups = new BackupSafety(hazelcast, () -> now, task -> failure -> {});
 
     @BeforeEach
     void beginSlowCheck() {

@@ -2,153 +2,155 @@ package dev.dispatch.center.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-import com.hazelcast.cluster.Member;
-import dev.dispatch.center.superhero.patrol.SharedClusterTest;
-import dev.dispatch.center.superhero.patrol.TestCenter;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.roster.Placement;
-import dev.dispatch.grid.settings.StartRefusedException;
+import com.hazelcast.config.Config;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.Slow;
-import java.time.Duration;
-import java.time.Instant;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 @Slow
-class CentersTests extends SharedClusterTest {
+@ExtendWith(OutputCaptureExtension.class)
+class CentersTests {
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster();
+
     @Test
-    void everyCenterListsAllCentersOldestFirst() {
-        UUID[] oldestFirst = gotham.hazelcast().getCluster().getMembers().stream()
-                .map(Member::getUuid)
-                .toArray(UUID[]::new);
+    void centersTakeTheFreeCitiesAndListEachOtherOldestFirst() {
+        TestCenter first = cluster.start("Metropolis");
+        TestCenter second = cluster.start("");
+        TestCenter third = cluster.start("");
 
         assertThat(cluster.centers()).allSatisfy(center -> {
             List<Center> all = center.centers().all();
-            assertThat(all).extracting(Center::id).containsExactly(oldestFirst);
+            assertThat(all).extracting(Center::id).containsExactly(first.id(), second.id(), third.id());
+            assertThat(all).extracting(Center::city).containsExactly("Metropolis", "Gotham", "Capitol");
             assertThat(all).extracting(Center::pod).containsOnly("");
-            assertThat(all).filteredOn(Center::self).extracting(Center::city).containsExactly(center.city());
-            assertThat(all).extracting(Center::startedAt).allMatch(Instant.ofEpochMilli(cluster.now())::isAfter);
+            assertThat(all).filteredOn(Center::self).extracting(Center::id).containsExactly(center.id());
         });
-        assertThat(centers().shutDown(UUID.randomUUID())).isFalse();
     }
 
     @Test
-    void takenCityIsRefusedWithoutDisturbingTheCluster() {
-        gotham.registry().enlist(100);
-        cluster.patrol(Duration.ofSeconds(1));
+    void takenCityIsRefusedAndNoHeroMoves(CapturedOutput log) {
+        TestCenter gotham = cluster.start("Gotham");
+        gotham.enlist(100);
 
-        assertThatThrownBy(() -> cluster.start("Gotham"))
-                .hasRootCauseInstanceOf(StartRefusedException.class)
-                .rootCause()
-                .hasMessage("CITY_NAME Gotham is taken by the center at "
-                        + centers().self().url() + "; choose another, or leave it unset for the next free one");
-        cluster.patrol(Duration.ofSeconds(1));
+        assertThatThrownBy(() -> cluster.start("Gotham")).hasRootCauseInstanceOf(StartRefusedException.class);
 
-        assertThat(centers().all()).hasSize(3);
-        assertThat(gotham.everybody().values())
-                .allSatisfy(hero -> assertThat(hero.worker().epoch()).isZero());
+        assertThat(log)
+                .contains("CITY_NAME Gotham is taken by the center at "
+                        + gotham.centers().self().url() + "; choose another, or leave it unset for the next free one");
+
+        cluster.awaitSettled();
+        assertThat(gotham.heroes().values())
+                .hasSize(100)
+                .allMatch(hero -> hero.state().career().moves() == 0);
     }
 
     @Test
-    void centerKeepsItsPlaceForFifteenMinutesAfterItsEnd() {
-        UUID metropolis = cluster.center("Metropolis").centers().self().id();
-        UUID capitol = cluster.center("Capitol").centers().self().id();
-        assertThat(centers().instances().membershipView().whyMovedFrom(metropolis))
-                .isEqualTo(Placement.Reason.REBALANCE);
+    void centerWithOtherBackupsIsRefused(CapturedOutput log) {
+        TestCenter gotham = cluster.start("Gotham");
 
-        assertThat(centers().instances().isOutnumbered()).isFalse();
-        cluster.center("Metropolis").crash();
-        cluster.center("Capitol").crash();
-        cluster.awaitSize(1);
-        assertThat(centers().instances().isOutnumbered()).isTrue();
-        assertThat(gone())
-                .hasSize(2)
-                .allSatisfy(lost -> assertThat(lost.state()).isEqualTo(Instance.State.LOST));
-        assertThat(centers().instances().membershipView().whyMovedFrom(capitol)).isEqualTo(Placement.Reason.CRASH);
-        assertThat(centers().instances().nameOf(capitol)).contains("Capitol");
+        assertThatThrownBy(() -> cluster.start("Metropolis", "dispatch.cluster.backups=2"))
+                .hasRootCauseInstanceOf(StartRefusedException.class);
 
-        TestCenter newcomer = cluster.start("");
-        cluster.awaitSize(2);
-        assertThat(centers().instances().isOutnumbered())
-                .as("one of the two is replaced")
-                .isFalse();
-        assertThat(newcomer.city()).as("the first that is free").isEqualTo("Metropolis");
-        assertThat(gone()).extracting(Center::city).containsExactly("Capitol");
-        assertThat(centers().joining()).isEmpty();
-
-        assertThat(centers().places())
-                .extracting(place -> place.center().city())
-                .containsExactly("Gotham", "Metropolis", "Capitol");
-        UUID left = newcomer.centers().self().id();
-        newcomer.leave();
-        assertThat(centers().instances().membershipView().whyMovedFrom(left)).isEqualTo(Placement.Reason.LEAVE);
-        cluster.pass(Duration.ofMinutes(15).minusSeconds(1));
-        assertThat(gone()).extracting(Center::id).containsExactly(left, capitol);
-        assertThat(gone()).extracting(Center::state).containsExactly(Instance.State.LEAVING, Instance.State.LOST);
-        cluster.pass(Duration.ofSeconds(1));
-        assertThat(gone()).isEmpty();
-    }
-
-    private List<Center> gone() {
-        return centers().places().stream()
-                .filter(Centers.Place::vacant)
-                .map(Centers.Place::center)
-                .toList();
+        assertThat(log)
+                .contains("DISPATCH_CLUSTER_BACKUPS is 2, but 1 at the center at "
+                        + gotham.centers().self().url());
     }
 
     @Test
-    void memberWithAClaimAndNoStatusIsJoining() {
-        LocalCenter metropolis = cluster.center("Metropolis").centers().self();
-        ForgottenCenters.forget(centers(), metropolis.id());
+    void centerKeepsItsPlaceAfterItsEndUntilItsCityReturns() {
+        TestCenter gotham = cluster.start("Gotham");
+        TestCenter metropolis = cluster.start("Metropolis");
+        TestCenter capitol = cluster.start("Capitol");
 
-        await().untilAsserted(() -> assertThat(centers().joining())
-                .singleElement()
-                .satisfies(joining -> {
-                    assertThat(joining.id()).isEqualTo(metropolis.id());
-                    assertThat(joining.city()).isEqualTo("Metropolis");
-                    assertThat(joining.url()).isEqualTo(metropolis.url());
-                    assertThat(joining.state()).isEqualTo(Instance.State.JOINING);
-                    assertThat(joining.startedAt()).isEqualTo(Instant.ofEpochMilli(cluster.now()));
-                }));
+        metropolis.crash();
+        cluster.awaitSettled();
+        capitol.leave();
+        cluster.awaitSettled();
 
-        cluster.awaitSize(3);
-        assertThat(centers().joining()).isEmpty();
+        assertThat(gotham.centers().places())
+                .extracting(
+                        place -> place.center().city(), place -> place.center().state(), Centers.Place::vacant)
+                .containsExactly(
+                        tuple("Gotham", Center.State.ACTIVE, false),
+                        tuple("Metropolis", Center.State.LOST, true),
+                        tuple("Capitol", Center.State.LEAVING, true));
+
+        TestCenter successor = cluster.start("");
+
+        assertThat(gotham.centers().places()).extracting(Centers.Place::vacant).containsExactly(false, false, true);
+        assertThat(gotham.centers().idOf("Metropolis")).isEqualTo(successor.id());
     }
 
     @Test
-    void onlyTheChosenCenterIsToldToShutDown() {
-        List<TestCenter> centers = cluster.centers();
-        List<List<ShutdownRequested>> requests = centers.stream()
-                .map(center -> center.events(ShutdownRequested.class))
-                .toList();
+    void shutdownTaskRunsOnlyAtTheChosenCenter() {
+        TestCenter gotham = cluster.start("Gotham");
+        TestCenter metropolis = cluster.start("Metropolis");
+        List<ShutdownRequested> atGotham = gotham.events(ShutdownRequested.class);
+        List<ShutdownRequested> atMetropolis = metropolis.events(ShutdownRequested.class);
 
-        assertThat(centers().shutDown(centers.get(1).centers().self().id())).isTrue();
+        assertThat(gotham.centers().shutDown(UUID.randomUUID())).isFalse();
+        assertThat(gotham.centers().shutDown(metropolis.id())).isTrue();
 
-        await().untilAsserted(() -> assertThat(requests).extracting(List::size).containsExactly(0, 1, 0));
+        await().untilAsserted(() -> assertThat(atMetropolis).hasSize(1));
+        assertThat(atGotham).isEmpty();
+
+        assertThat(gotham.centers().shutDown(gotham.id())).isTrue();
+
+        await().untilAsserted(() -> assertThat(atGotham).hasSize(1));
+        assertThat(atMetropolis).hasSize(1);
     }
 
     @Test
     void lastCenterIsNotReservedForShutdown() {
-        assertThat(cluster.centers().parallelStream().map(CentersTests::reserve))
-                .as("at the same time")
-                .contains(false);
+        TestCenter gotham = cluster.start("Gotham");
+        TestCenter metropolis = cluster.start("Metropolis");
 
-        cluster.clear();
-        assertThat(cluster.centers().stream().map(CentersTests::reserve)).containsExactly(true, true, false);
-        assertThat(reserve(cluster.centers().get(0))).as("again").isTrue();
+        assertThat(gotham.centers().reserveShutdown(gotham.id())).isTrue();
+        assertThat(metropolis.centers().reserveShutdown(metropolis.id())).isFalse();
+        assertThat(metropolis.centers().reserveShutdown(gotham.id()))
+                .as("again")
+                .isTrue();
     }
 
-    private Centers centers() {
-        return gotham.centers();
+    @Test
+    void minimumOfCentersCannotBeDrainedAndRefusesChangesWhenItIsMissed() {
+        TestCenter gotham = cluster.start("Gotham", "dispatch.cluster.minimum-centers=2");
+        TestCenter metropolis = cluster.start("Metropolis", "dispatch.cluster.minimum-centers=2");
+        await().ignoreException(WorkersUnavailableException.class)
+                .untilAsserted(() -> gotham.registry().enlist());
+
+        assertThatThrownBy(() -> gotham.setDrained(metropolis, true))
+                .isInstanceOf(DrainRefusedException.class)
+                .hasMessage("Cannot drain Metropolis: DISPATCH_CLUSTER_MINIMUM_CENTERS=2 centers must stay active."
+                        + " Start or resume another center first.");
+
+        metropolis.crash();
+        await().until(() -> gotham.centers().all().size() == 1);
+
+        assertThatThrownBy(() -> gotham.registry().enlist("Robin")).isInstanceOf(WorkersUnavailableException.class);
+        assertThat(gotham.centers().shortage().orElseThrow()).startsWith("Fewer than 2 centers");
     }
 
-    private static boolean reserve(TestCenter center) {
-        return center.centers()
-                .instances()
-                .control()
-                .reserveShutdown(center.centers().self().id());
+    @Test
+    void feedAndHistoryHaveTheConfiguredBackups() {
+        Config config = cluster.start("Gotham", "dispatch.cluster.backups=2")
+                .hazelcast()
+                .getConfig();
+
+        assertThat(List.of("history", "history-totals"))
+                .allMatch(map -> config.findMapConfig(map).getBackupCount() == 2);
+        assertThat(List.of("feed", "feed-of-centers"))
+                .allMatch(ring -> config.findRingbufferConfig(ring).getBackupCount() == 2);
     }
 }

@@ -10,7 +10,6 @@ public final class ForgottenCenters {
     private ForgottenCenters() {}
 
     public static void forget(Centers centers, UUID lost) {
-        ((Map<?, ?>) Objects.requireNonNull(ReflectionTestUtils.getField(centers.instances(), "statuses")))
-                .remove(lost);
+        ((Map<?, ?>) Objects.requireNonNull(ReflectionTestUtils.getField(centers, "announced"))).remove(lost);
     }
 }

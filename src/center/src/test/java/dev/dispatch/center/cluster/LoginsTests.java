@@ -4,12 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.center.superhero.patrol.TestCenter;
-import dev.dispatch.center.superhero.patrol.TestCluster;
+import com.hazelcast.client.test.TestHazelcastFactory;
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.test.HazelcastTestSupport;
+import com.hazelcast.test.SplitBrainTestSupport;
+import dev.dispatch.hook.ClusterMember;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -19,40 +26,99 @@ class LoginsTests {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
+    /** Bare members on a simulated network, because a test cannot cut the connections of whole centers. */
+    private final TestHazelcastFactory network = new TestHazelcastFactory();
+
+    @AfterEach
+    void stopMembers() {
+        network.terminateAll();
+    }
+
     @Test
-    void logoutOnEitherSideOfASplitHoldsAfterTheMerge() {
-        List<TestCenter> centers = cluster.start("Gotham", "Metropolis", "Capitol");
-        Logins majority = centers.get(0).bean(Logins.class);
-        Logins minority = centers.get(2).bean(Logins.class);
-        UUID endedByMajority = majority.begin();
-        UUID endedByMinority = majority.begin();
-        UUID kept = majority.begin();
+    void loginAndLogoutHoldAtOtherCentersAfterACrash() {
+        TestCenter gotham = cluster.start("Gotham");
+        Logins other = cluster.start("Metropolis").bean(Logins.class);
+        UUID kept = gotham.bean(Logins.class).begin();
+        UUID ended = gotham.bean(Logins.class).begin();
 
-        cluster.split(centers.get(2));
-        majority.end(endedByMajority);
-        minority.end(endedByMinority);
-        UUID begunByMinority = minority.begin();
-        cluster.heal(centers.get(2));
+        other.end(ended);
+        assertThat(gotham.bean(Logins.class).isActive(ended)).isFalse();
+        gotham.crash();
 
-        await().untilAsserted(() -> assertThat(centers)
-                .allSatisfy(center -> assertThat(List.of(endedByMajority, endedByMinority, kept, begunByMinority))
-                        .filteredOn(center.bean(Logins.class)::isActive)
-                        .containsExactly(kept, begunByMinority)));
+        assertThat(List.of(kept, ended)).filteredOn(other::isActive).containsExactly(kept);
     }
 
     @Test
     void drainedCenterKnowsTheLoginsUntilTheLastActiveCenterIsLost() {
-        List<TestCenter> centers = cluster.start("Gotham", "Metropolis");
-        centers.get(0).setDrained(centers.get(1), true);
-        UUID login = centers.get(0).bean(Logins.class).begin();
-        Logins drained = centers.get(1).bean(Logins.class);
+        TestCenter gotham = cluster.start("Gotham");
+        TestCenter metropolis = cluster.start("Metropolis");
+        gotham.setDrained(metropolis, true);
+        UUID login = gotham.bean(Logins.class).begin();
+        Logins drained = metropolis.bean(Logins.class);
         assertThat(drained.isActive(login)).isTrue();
 
-        centers.get(0).crash();
+        gotham.crash();
 
         assertThat(drained.isActive(login)).isFalse();
         assertThatThrownBy(drained::begin)
                 .isInstanceOf(WorkersUnavailableException.class)
                 .hasMessageContaining("bin/cluster resume");
+    }
+
+    @Test
+    void logoutOnEitherSideOfASplitHoldsAfterTheMerge() {
+        HazelcastInstance first = newMember();
+        HazelcastInstance second = newMember();
+        HazelcastTestSupport.waitAllForSafeState(first, second);
+        Logins one = new Logins(first);
+        Logins other = new Logins(second);
+        UUID endedByOne = one.begin();
+        UUID endedByOther = one.begin();
+        UUID kept = one.begin();
+
+        SplitBrainTestSupport.blockCommunicationBetween(first, second);
+        HazelcastTestSupport.closeConnectionBetween(first, second);
+        awaitMembers(1, first, second);
+        one.end(endedByOne);
+        other.end(endedByOther);
+        UUID begunByOther = other.begin();
+        SplitBrainTestSupport.unblockCommunicationBetween(first, second);
+        awaitMembers(2, first, second);
+
+        await().untilAsserted(() -> assertThat(List.of(one, other))
+                .allSatisfy(logins -> assertThat(List.of(endedByOne, endedByOther, kept, begunByOther))
+                        .filteredOn(logins::isActive)
+                        .containsExactly(kept, begunByOther)));
+    }
+
+    @Test
+    void logoutOnASideThatDropsItsDataHoldsAfterTheRejoin() {
+        HazelcastInstance member = newMember();
+        Logins logins = new Logins(member);
+        UUID ended = logins.begin();
+        UUID kept = logins.begin();
+        Map<Object, Object> ofOtherSide =
+                Map.copyOf(member.getMap(Logins.mapConfig().getName()));
+        logins.end(ended);
+
+        member.getMap(Logins.mapConfig().getName()).putAll(ofOtherSide);
+        logins.on(ClusterMember.Event.REJOINED);
+
+        assertThat(List.of(ended, kept))
+                .filteredOn(new Logins(member)::isActive)
+                .containsExactly(kept);
+    }
+
+    private HazelcastInstance newMember() {
+        return network.newHazelcastInstance(new Config()
+                .addMapConfig(Logins.mapConfig())
+                .setProperty("hazelcast.phone.home.enabled", "false")
+                .setProperty("hazelcast.merge.first.run.delay.seconds", "1")
+                .setProperty("hazelcast.merge.next.run.delay.seconds", "1"));
+    }
+
+    private static void awaitMembers(int count, HazelcastInstance... members) {
+        await().until(() -> Stream.of(members)
+                .allMatch(member -> member.getCluster().getMembers().size() == count));
     }
 }

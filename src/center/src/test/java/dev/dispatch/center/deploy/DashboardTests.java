@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The stat panels of both dashboards, which must not look healthy in an outage. */
 class DashboardTests {
-    private final List<Manifest> stats = Stream.of("dashboards/dispatch.json", "workers.json")
-            .flatMap(name -> Manifest.in(Path.of("deploy/observability/grafana", name)).stream())
+    private final List<Manifest> stats = Stream.of("dispatch.json", "workers.json")
+            .flatMap(name -> Manifest.in(Path.of("deploy/observability/grafana/dashboards", name)).stream())
             .flatMap(dashboard -> dashboard.each("panels").stream())
             .filter(panel -> panel.text("type").equals("stat"))
             .toList();

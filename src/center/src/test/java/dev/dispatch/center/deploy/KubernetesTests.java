@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dispatch.center.settings.CenterProperties;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.SettingNames;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.SettingNames;
 import dev.dispatch.testing.Manifest;
 import java.io.IOException;
 import java.nio.file.Files;

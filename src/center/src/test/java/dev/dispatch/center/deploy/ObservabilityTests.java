@@ -8,6 +8,7 @@ import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
 import dev.dispatch.testing.Manifest;
 import dev.dispatch.testing.Nightly;
+import dev.dispatch.testing.PrometheusQueries;
 import dev.dispatch.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Slow
 class ObservabilityTests {
     private static final Path FOLDER = Path.of("deploy", "observability");
+    private static final Path RULES = FOLDER.resolve("prometheus/alerts.yml");
     private static final Pattern METRIC = Pattern.compile("\\b(?:dispatch|jvm|process|system)_[a-z_]+");
 
     private final Set<String> metrics;
@@ -38,14 +40,13 @@ class ObservabilityTests {
     /** An alert on an unknown metric would never fire. */
     @Test
     void alertsUseExistingMetrics() {
-        assertThat(rules("alerts.yml").map(rule -> rule.text("expr")))
-                .isNotEmpty()
-                .allSatisfy(this::knowsAllIn);
+        assertThat(PrometheusQueries.ofCenterRules(RULES)).isNotEmpty().allSatisfy(this::knowsAllIn);
     }
 
     @Test
     void documentedMetricsExist() throws IOException {
-        knowsAllIn(Files.readString(Path.of("docs/center/operations.md")));
+        // The commands name tables, which look like metrics
+        knowsAllIn(Files.readString(Path.of("docs/center/operations.md")).replaceAll("(?s)```.*?```", ""));
     }
 
     @Test
@@ -76,13 +77,14 @@ class ObservabilityTests {
     }
 
     @Test
-    void everyAlertHasAUnitTest() throws IOException {
+    void everyAlertHasAUnitTestAndARemedy() throws IOException {
         String tests = Files.readString(FOLDER.resolve("prometheus/alerts_test.yml"));
+        String remedies = Files.readString(Path.of("docs/alerts.md"));
 
-        assertThat(Stream.concat(rules("alerts.yml"), rules("worker-alerts.yml"))
-                        .map(rule -> rule.text("alert")))
+        assertThat(rules().map(rule -> rule.text("alert")))
                 .isNotEmpty()
-                .allSatisfy(name -> assertThat(tests).contains("alertname: " + name + "\n"));
+                .allSatisfy(name -> assertThat(tests).contains("alertname: " + name + "\n"))
+                .allSatisfy(name -> assertThat(remedies).contains("`" + name + "`"));
     }
 
     private void knowsAllIn(String expression) {
@@ -93,8 +95,8 @@ class ObservabilityTests {
         return METRIC.matcher(text).results().map(MatchResult::group).collect(Collectors.toSet());
     }
 
-    private static Stream<Manifest> rules(String name) {
-        return Manifest.in(FOLDER.resolve("prometheus").resolve(name)).stream()
+    private static Stream<Manifest> rules() {
+        return Manifest.in(RULES).stream()
                 .flatMap(file -> file.each("groups").stream())
                 .flatMap(group -> group.each("rules").stream());
     }

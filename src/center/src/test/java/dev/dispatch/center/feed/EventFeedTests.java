@@ -4,175 +4,135 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-import com.hazelcast.partition.Partition;
-import dev.dispatch.center.superhero.patrol.SharedClusterTest;
-import dev.dispatch.center.superhero.patrol.TestCenter;
-import dev.dispatch.center.superhero.patrol.TestCluster;
-import dev.dispatch.center.superhero.registry.HeroEvent.Fallen;
-import dev.dispatch.center.superhero.registry.HeroEvent.Fallen.Fall;
-import dev.dispatch.testing.PatientWaits;
+import dev.dispatch.center.cluster.TestCenter;
+import dev.dispatch.center.cluster.TestCluster;
+import dev.dispatch.center.superhero.HeroEvent;
 import dev.dispatch.testing.Slow;
-import java.time.Duration;
+import dev.dispatch.worker.WorkerQuery;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Slow
-class EventFeedTests extends SharedClusterTest {
+class EventFeedTests {
     @RegisterExtension
-    final TestCluster mortal = new TestCluster("dispatch.hero.rest-probability=0", "dispatch.hero.win-probability=0");
+    final TestCluster cluster = new TestCluster();
 
     @Test
-    void eventsAreNewestFirstAndOutliveTheirCenter() {
-        TestCenter metropolis = cluster.center("Metropolis");
-        metropolis.enlist("Batman");
-        metropolis.registry().enlist(25);
-        metropolis.registry().terminate("Batman");
-        awaitLatest(gotham, FeedEvent.Type.TERMINATED);
-        // the two ring buffers are merged by time
-        cluster.pass(Duration.ofSeconds(1));
+    void eachEventIsListedOnceAndOutlivesItsCenter() {
+        TestCenter gotham = cluster.start("Gotham");
+        TestCenter metropolis = cluster.start("Metropolis");
+        TestCenter capitol = cluster.start("Capitol");
+        gotham.registry().enlist("Batman");
+        metropolis.enlist(25);
+        gotham.registry().terminate("Batman");
+        gotham.registry().terminateAll(WorkerQuery.all());
+        capitol.setDrained(gotham, true);
+        awaitEvent(capitol, "Gotham was drained");
+        capitol.setDrained(gotham, false);
+        awaitEvent(capitol, "Gotham takes superheroes again");
+        cluster.awaitSettled();
 
-        metropolis.crash();
-        awaitLatest(gotham, FeedEvent.Type.CENTER_LOST);
-        cluster.center("Capitol").leave();
-        awaitLatest(gotham, FeedEvent.Type.CENTER_LEFT);
+        gotham.crash();
+        awaitEvent(capitol, "Gotham was lost");
+        cluster.awaitSettled();
+        metropolis.leave();
+        awaitEvent(capitol, "Metropolis left");
 
-        List<FeedEvent> feed = latest(gotham, 100);
-        assertThat(feed)
-                .extracting(FeedEvent::text)
-                .containsExactly(
-                        "Capitol left",
-                        "Metropolis was lost",
+        assertThat(capitol.feed())
+                .filteredOn(text -> !text.contains(" moved from "))
+                .startsWith("Metropolis left", "Gotham was lost")
+                .containsExactlyInAnyOrder(
+                        "Metropolis left",
+                        "Gotham was lost",
+                        "Gotham takes superheroes again",
+                        "Gotham was drained",
+                        "25 superheroes were terminated",
                         "Batman was terminated",
                         "25 superheroes enlisted",
-                        "Batman enlisted");
-        assertThat(feed).filteredOn(event -> "Batman".equals(event.hero())).hasSize(2);
-        assertThat(latest(gotham, 2)).isEqualTo(feed.subList(0, 2));
-        assertThat(gotham.feed(FeedEvent.Type.ENLISTED, FeedEvent.Type.TERMINATED))
-                .containsExactly("Batman was terminated", "25 superheroes enlisted", "Batman enlisted");
-    }
-
-    /** The clock of the test's cluster is decades behind, as after a long sleep. */
-    @Test
-    void eventHasBothTheTimeOfTheClusterAndTheTimeOfDay() {
-        Instant before = Instant.now().minusMillis(1);
-        cluster.center("Metropolis").enlist("Batman");
-        awaitLatest(gotham, FeedEvent.Type.ENLISTED);
-
-        FeedEvent event = latest(gotham, 1).get(0);
-        assertThat(event.at()).isEqualTo(cluster.clock().instant());
-        assertThat(event.wallTime()).isBetween(before, Instant.now());
+                        "Batman enlisted",
+                        "Capitol joined",
+                        "Metropolis joined",
+                        "Gotham joined");
+        assertThat(capitol.feed(FeedEvent.Type.ENLISTED)).containsExactly("25 superheroes enlisted", "Batman enlisted");
+        assertThat(capitol.bean(EventFeed.class).latest(2, Set.of())).hasSize(2);
     }
 
     @Test
-    void fallsAreWrittenWithTheNextReportAndBeforeACenterLeaves() {
-        List<TestCenter> centers = mortal.start("Gotham", "Metropolis");
-        centers.get(0).registry().enlist(50);
-        mortal.patrol(Duration.ofMinutes(1));
+    void eachFallIsListedOnce() {
+        String[] deadly = {
+            "dispatch.hero.rest-probability=0", "dispatch.hero.win-probability=0", "dispatch.hero.max-wound=1000"
+        };
+        TestCenter gotham = cluster.start("Gotham", deadly);
+        TestCenter metropolis = cluster.start("Metropolis", deadly);
 
-        centers.get(0).report();
-        awaitLatest(centers.get(0), FeedEvent.Type.FALLEN);
-        centers.get(1).leave();
+        List.of("Batman", "Robin", "Alfred").forEach(gotham.registry()::enlist);
+        await().until(() -> gotham.registry().count() == 0);
+        metropolis.leave(); // probably before its next report
 
-        await().untilAsserted(() -> assertThat(
-                        centers.get(0).bean(EventFeed.class).latest(100, Set.of(FeedEvent.Type.FALLEN)))
-                .extracting(FeedEvent::center)
-                .contains("Gotham", "Metropolis"));
+        await().untilAsserted(() -> assertThat(gotham.feed(FeedEvent.Type.FALLEN))
+                .containsExactlyInAnyOrder("Batman fell", "Robin fell", "Alfred fell"));
+    }
+
+    @Test
+    void otherCenterHearsOfEachNewHero() {
+        TestCenter gotham = cluster.start("Gotham");
+        List<FeedEvent> heard = cluster.start("Metropolis").events(FeedEvent.class);
+
+        for (int hero = 0; hero < 3; hero++) {
+            heard.clear();
+            gotham.registry().enlist("Herald " + hero);
+
+            await().until(() -> heard.contains(ChangeAnnouncer.CHANGED));
+        }
     }
 
     @Test
     void manyFallsSinceTheLastReportAreOneEvent() {
-        List<Fall> falls = Stream.of("Batman", "Robin", "Alfred", "Batgirl")
-                .map(name -> new Fall(name, cluster.clock().instant()))
+        EventFeed feed = cluster.start("Gotham").bean(EventFeed.class);
+        List<HeroEvent.Fallen.Fall> falls = Stream.of("Batman", "Robin", "Alfred", "Batgirl")
+                .map(name -> new HeroEvent.Fallen.Fall(name, Instant.now()))
                 .toList();
-        gotham.bean(EventFeed.class).on(new Fallen(falls, "Gotham"));
-        gotham.bean(EventFeed.class).on(new Fallen(falls.subList(0, 1), "Gotham"));
 
-        await().untilAsserted(() -> assertThat(gotham.bean(EventFeed.class).latest(10, Set.of(FeedEvent.Type.FALLEN)))
+        feed.on(new HeroEvent.Fallen(falls, "Gotham"));
+        feed.on(new HeroEvent.Fallen(falls.subList(0, 1), "Gotham"));
+
+        await().untilAsserted(() -> assertThat(feed.latest(10, Set.of(FeedEvent.Type.FALLEN)))
                 .extracting(FeedEvent::text, FeedEvent::hero)
                 .containsExactlyInAnyOrder(tuple("4 superheroes fell", null), tuple("Batman fell", "Batman")));
     }
 
     @Test
-    void readsDoNotWaitLongForUnreachableOwner() {
-        gotham.enlist("Batman");
-        cluster.centers().forEach(center -> awaitLatest(center, FeedEvent.Type.ENLISTED));
-
-        cluster.cut(cluster.centers().stream()
-                .filter(EventFeedTests::ownsFeed)
-                .findFirst()
-                .orElseThrow());
-        long start = System.nanoTime();
-
-        for (int i = 0; i < 200; i++) {
-            cluster.centers()
-                    .forEach(center -> assertThat(latest(center, 1))
-                            .extracting(FeedEvent::hero)
-                            .containsExactly("Batman"));
-        }
-        // over three minutes, if each call waited as long as the first
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(PatientWaits.LIMIT);
-    }
-
-    /** As when all centers that held it are lost. */
-    @Test
-    void cacheIsClearedWhenRingBufferIsLost() {
-        gotham.enlist("Batman", "Robin");
-        await().until(() -> enlisted().size() == 2);
-
-        cluster.clear();
-        assertThat(enlisted()).isEmpty();
-        gotham.enlist("Superman");
-
-        await().untilAsserted(() -> assertThat(enlisted()).containsExactly("Superman enlisted"));
-    }
-
-    @Test
     void oldestHeroEventsAreOverwrittenAndEventsOfCentersKept() {
-        cluster.center("Metropolis").crash();
-        awaitLatest(gotham, FeedEvent.Type.CENTER_LOST);
+        TestCenter gotham = cluster.start("Gotham");
+
         for (int i = 0; i < EventFeed.CAPACITY + 10; i++) {
-            gotham.enlist("Hero " + i);
+            gotham.bean(EventFeed.class).on(new HeroEvent.Enlisted("Hero " + i, "Gotham"));
         }
 
-        await().untilAsserted(() -> assertThat(enlisted()).startsWith("Hero 2009 enlisted"));
-        assertThat(gotham.feed(FeedEvent.Type.CENTER_LOST)).containsExactly("Metropolis was lost");
-        assertThat(gotham.bean(EventFeed.class).latest(EventFeed.CAPACITY, Set.of(FeedEvent.Type.ENLISTED)))
+        await().untilAsserted(() -> assertThat(gotham.feed(FeedEvent.Type.ENLISTED))
                 .hasSize(EventFeed.CAPACITY)
-                .extracting(FeedEvent::hero)
-                .endsWith("Hero 10");
+                .startsWith("Hero 2009 enlisted")
+                .endsWith("Hero 10 enlisted"));
+        assertThat(gotham.feed(FeedEvent.Type.CENTER_JOINED)).containsExactly("Gotham joined");
     }
 
     @Test
     void eventsAreWrittenAfterAFailure() {
-        double before = gotham.failures("feed");
-        FeedEvent unwritable = new FeedEvent(Instant.MAX, Instant.MAX, FeedEvent.Type.ENLISTED, "", null, "Gotham");
-        gotham.bean(EventFeed.class).add(unwritable);
-        await().until(() -> gotham.failures("feed") == before + 1);
+        TestCenter gotham = cluster.start("Gotham");
 
-        gotham.enlist("Batman");
+        gotham.bean(EventFeed.class).add(new FeedEvent(Instant.MAX, FeedEvent.Type.ENLISTED, "", null, "Gotham"));
+        await().until(() -> gotham.counted("dispatch.task.failures", "task", "feed") == 1);
+        gotham.registry().enlist("Batman");
 
-        await().untilAsserted(() -> assertThat(enlisted()).containsExactly("Batman enlisted"));
+        await().untilAsserted(
+                        () -> assertThat(gotham.feed(FeedEvent.Type.ENLISTED)).containsExactly("Batman enlisted"));
     }
 
-    private static List<FeedEvent> latest(TestCenter center, int limit) {
-        return center.bean(EventFeed.class).latest(limit, Set.of());
-    }
-
-    private List<String> enlisted() {
-        return gotham.feed(FeedEvent.Type.ENLISTED);
-    }
-
-    private static boolean ownsFeed(TestCenter center) {
-        Partition partition = center.hazelcast().getPartitionService().getPartition("feed");
-        return Objects.requireNonNull(partition.getOwner()).localMember();
-    }
-
-    private static void awaitLatest(TestCenter center, FeedEvent.Type type) {
-        await().until(() -> latest(center, 1).stream().anyMatch(event -> event.type() == type));
+    private static void awaitEvent(TestCenter center, String text) {
+        await().untilAsserted(() -> assertThat(center.feed()).contains(text));
     }
 }

@@ -6,11 +6,9 @@ import static org.mockito.Mockito.RETURNS_MOCKS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.timeout;
 import static org.mockito.Mockito.verify;
-import static org.mockito.Mockito.when;
 
+import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.settings.CenterProperties;
-import dev.dispatch.grid.cluster.InstanceControl;
-import dev.dispatch.grid.cluster.Instances;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -23,10 +21,9 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
 class GracefulExitTests {
-    private final InstanceControl control = mock();
-    private final Instances instances = mock(RETURNS_MOCKS);
+    private final Centers centers = mock(RETURNS_MOCKS);
     private final ApplicationContextRunner center = new ApplicationContextRunner()
-            .withBean(Instances.class, () -> instances)
+            .withBean(Centers.class, () -> centers)
             .withUserConfiguration(
                     RecordedExit.class, ShutdownEndpointExtension.class, ApplicationAvailabilityBean.class)
             .withPropertyValues(
@@ -35,7 +32,6 @@ class GracefulExitTests {
 
     @Test
     void requestIsAnsweredAndEndsReadinessBeforeTheDelay() {
-        when(instances.control()).thenReturn(control);
         center.withPropertyValues("dispatch.shutdown-delay=45s").run(context -> {
             AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
 
@@ -44,7 +40,7 @@ class GracefulExitTests {
             assertThat(context.getBean(ApplicationAvailabilityBean.class).getReadinessState())
                     .isEqualTo(ReadinessState.REFUSING_TRAFFIC);
             assertThat(context.getBean(RecordedExit.class).status).isNotDone();
-            verify(control, timeout(30_000)).reserveShutdown(any());
+            verify(centers, timeout(30_000)).reserveShutdown(any());
         });
     }
 
@@ -71,8 +67,8 @@ class GracefulExitTests {
     static class RecordedExit extends GracefulExit {
         final CompletableFuture<Integer> status = new CompletableFuture<>();
 
-        RecordedExit(ApplicationContext context, Instances instances, CenterProperties settings) {
-            super(context, instances, settings);
+        RecordedExit(ApplicationContext context, Centers centers, CenterProperties settings) {
+            super(context, centers, settings);
         }
 
         @Override

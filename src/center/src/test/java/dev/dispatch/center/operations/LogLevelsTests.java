@@ -2,12 +2,8 @@ package dev.dispatch.center.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.hazelcast.internal.partition.PartitionServiceProxy;
-import com.hazelcast.map.impl.operation.MapClearExpiredOperation;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.logging.LogLevel;
@@ -30,13 +26,12 @@ class LogLevelsTests {
                 });
     }
 
-    /** These classes warn with a stack trace when a partition migrates, or when a center leaves. */
-    @ParameterizedTest
-    @ValueSource(classes = {MapClearExpiredOperation.class, PartitionServiceProxy.class})
-    void expectedFailuresOfARebalanceAreHidden(Class<?> logger) {
+    /** Hazelcast warns with a stack trace when a partition migrates, or when a center leaves. */
+    @Test
+    void expectedFailuresOfARebalanceAreHidden() {
         new ApplicationContextRunner()
                 .withInitializer(new ConfigDataApplicationContextInitializer())
-                .run(context -> assertThat(context.getEnvironment().getProperty("logging.level." + logger.getName()))
-                        .isEqualTo("error"));
+                .run(context -> assertThat(context.getEnvironment().getProperty("logging.level.com.hazelcast"))
+                        .isEqualTo("off"));
     }
 }

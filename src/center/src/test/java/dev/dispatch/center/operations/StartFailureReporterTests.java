@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.dispatch.center.settings.CenterProperties;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.DispatchProperties.StoreType;
-import dev.dispatch.grid.settings.ListenAddress;
-import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.settings.StoreLocation;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.DispatchProperties.StoreType;
+import dev.dispatch.settings.ListenAddress;
+import dev.dispatch.settings.StartRefusedException;
+import dev.dispatch.settings.StoreLocation;
 import dev.dispatch.testing.TestSettings;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ class StartFailureReporterTests {
                     dispatch.port=70000                      | PORT=70000: must be less than or equal to 65535
                     dispatch.hero.win-probability=1.5        | DISPATCH_HERO_WIN_PROBABILITY=1.5: must be less than or equal to 1
                     dispatch.hero.rest-probability=often     | DISPATCH_HERO_REST_PROBABILITY=often: must be a number
-                    dispatch.patrol.beat=abc                 | DISPATCH_PATROL_BEAT=abc: must be a duration such as 100ms or 4s
+                    dispatch.hero.turn-interval=abc          | DISPATCH_HERO_TURN_INTERVAL=abc: must be a duration such as 100ms or 4s
                     dispatch.cluster.discovery=pigeon        | DISPATCH_CLUSTER_DISCOVERY=pigeon: must be one of tcp, multicast, kubernetes, database
                     dispatch.cluster.name=                   | DISPATCH_CLUSTER_NAME=: must not be blank
                     dispatch.cluster.members=                | DISPATCH_CLUSTER_MEMBERS=[]: must not be empty
@@ -57,8 +57,6 @@ class StartFailureReporterTests {
                     dispatch.public-url=https://[1::2::3]    | DISPATCH_PUBLIC_URL=https://[1::2::3]: must be a URL such as https://dispatch.example, without a path
                     dispatch.public-url=https://a.example:99999 | DISPATCH_PUBLIC_URL=https://a.example:99999: must be a URL such as https://dispatch.example, without a path
                     dispatch.store.type=oracle               | DISPATCH_STORE=oracle: must be one of sqlite, none
-                    dispatch.store.after-outage=forget       | DISPATCH_STORE_AFTER_OUTAGE=forget: must be one of resume, catch-up
-                    dispatch.store.accept-rules=perhaps      | DISPATCH_STORE_ACCEPT_RULES=perhaps: must be true or false
                     dispatch.store.retention=1s              | DISPATCH_STORE_RETENTION=PT1S: must be longer than or equal to 1 hour
                     dispatch.store.url=jdbc:mysql://x        | DISPATCH_STORE_URL=***: must be a URL such as jdbc:postgresql://host:5432/database
                     dispatch.port=-1                         | PORT=-1: must be greater than or equal to 0
@@ -67,13 +65,11 @@ class StartFailureReporterTests {
                     dispatch.cluster.port=0                  | DISPATCH_CLUSTER_PORT=0: must be greater than or equal to 1
                     dispatch.cluster.port=65536              | DISPATCH_CLUSTER_PORT=65536: must be less than or equal to 65535
                     dispatch.cluster.backups=-1              | DISPATCH_CLUSTER_BACKUPS=-1: must be greater than or equal to 0
-                    dispatch.store.acknowledge=prefer-stored | DISPATCH_STORE_ACKNOWLEDGE=prefer-stored: must be one of memory, stored
+                    dispatch.store.acknowledge=never         | DISPATCH_STORE_ACKNOWLEDGE=never: must be one of memory, prefer-stored, stored
                     dispatch.cluster.backups=7               | DISPATCH_CLUSTER_BACKUPS=7: must be less than or equal to 6
                     dispatch.cluster.minimum-centers=two     | DISPATCH_CLUSTER_MINIMUM_CENTERS=two: must be a whole number
                     dispatch.cluster.minimum-centers=0       | DISPATCH_CLUSTER_MINIMUM_CENTERS=0: must be greater than or equal to 1
                     dispatch.cluster.minimum-centers=1001    | DISPATCH_CLUSTER_MINIMUM_CENTERS=1001: must be less than or equal to 1000
-                    dispatch.patrol.beat=9ms                 | DISPATCH_PATROL_BEAT=PT0.009S: must be longer than or equal to 10 millis
-                    dispatch.patrol.beat=1001ms              | DISPATCH_PATROL_BEAT=PT1.001S: must be shorter than or equal to 1 second
                     dispatch.hero.turn-interval=49ms         | DISPATCH_HERO_TURN_INTERVAL=PT0.049S: must be longer than or equal to 50 millis
                     dispatch.hero.turn-interval=25h          | DISPATCH_HERO_TURN_INTERVAL=PT25H: must be shorter than or equal to 24 hours
                     dispatch.hero.rest-probability=-0.1      | DISPATCH_HERO_REST_PROBABILITY=-0.1: must be greater than or equal to 0

@@ -173,12 +173,13 @@ class ClusterLifecycleIT {
         assertThat(after.heroes()).containsKeys(clients.created().toArray(String[]::new));
         assertThat(after.heroes()).containsKeys(before.heroes().keySet().toArray(String[]::new));
         assertThat(after.heroes().values())
-                .filteredOn(hero -> !hero.hasTakenEachTurnOnce(INTERVAL))
+                .filteredOn(hero -> !hero.hasTakenNoTurnTwice(INTERVAL))
                 .isEmpty();
         assertNoTurnWaitedForHeartbeats(ALL);
-        // only Metropolis was lost, in its crash
+        // only Metropolis was lost, in its crash, and both others have logged that
+        assertThat(first.output().split("Lost Metropolis", -1)).hasSize(3);
         assertThat(scripts)
-                .extracting(script -> script.output().replaceFirst("Lost Metropolis", ""))
+                .extracting(script -> script.output().replace("Lost Metropolis", ""))
                 .noneMatch(output -> output.contains(" ERROR ") || output.contains("Lost "));
     }
 

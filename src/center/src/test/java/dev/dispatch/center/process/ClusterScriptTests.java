@@ -346,8 +346,8 @@ class ClusterScriptTests {
         write("bin/build", Files.readString(Path.of("bin/build")));
         String built = """
                 cd "$0"
-                mkdir -p src/{grid,center}/src/main src/center/target
-                touch -t 202601010000 LICENSE pom.xml src/{grid,center}/{pom.xml,src/main}
+                mkdir -p src/{library,center}/src/main src/center/target
+                touch -t 202601010000 LICENSE pom.xml src/{library,center}/{pom.xml,src/main}
                 touch target/dispatch.jar src/center/target/dispatch.jar target/center/lib
                 """;
         assertThat(Answer.of(Map.of(), "bash", "-ec", built, project.toString()))

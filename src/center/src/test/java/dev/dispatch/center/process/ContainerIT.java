@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.testcontainers.containers.GenericContainer;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -45,6 +45,7 @@ class ContainerIT {
 
     private static final int HEROES = 300;
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration FAILURE_DETECTION = Duration.ofSeconds(5);
 
     private static final Map<String, String> SETTINGS = Map.of(
             "DISPATCH_IMAGE", IMAGE,
@@ -89,22 +90,18 @@ class ContainerIT {
     @Test
     void killedCenterIsTakenOverBeforeHeartbeatTimeout() {
         Set<String> others = othersThan(centers.get(2));
-        List<String> earlier = heartbeatTimeouts();
+        Instant killedAt = Instant.now();
 
         centers.get(2).kill();
 
         soon().until(() -> allGoOnAt(others));
-        assertThat(heartbeatTimeouts()).isEqualTo(earlier);
+        JsonNode takeover = soon().until(
+                        () -> first().get("/api/cluster").path("lastTakeover"),
+                        last -> last.path("reason").asString().equals("CRASH")
+                                && Instant.parse(last.path("at").asString()).isAfter(killedAt));
+        assertThat(takeover.path("gapMillis").asLong())
+                .isLessThan(FAILURE_DETECTION.minus(INTERVAL).toMillis());
         assertNothingLost();
-    }
-
-    /** Reads only the log of the oldest center, because that center removes members. */
-    private List<String> heartbeatTimeouts() {
-        return centers.get(0)
-                .getLogs()
-                .lines()
-                .filter(line -> line.contains("has not sent any heartbeats"))
-                .toList();
     }
 
     @Test
@@ -124,7 +121,7 @@ class ContainerIT {
     }
 
     @Test
-    void bothSidesOfSplitContinueAndMerge() {
+    void largerSideOfASplitGoesOnAndTheOtherRejoins() {
         CenterContainer cut = centers.get(2);
         Set<String> others = othersThan(cut);
         enlist("Robin");
@@ -134,9 +131,11 @@ class ContainerIT {
         try {
             soon().until(() -> allGoOnAt(others));
             String turns = turns(cut);
-            soon().until(() -> !turns(cut).equals(turns));
             terminate("Robin");
             enlist("Nightwing");
+            HeroSnapshot now = first().census();
+            soon().until(() -> first().census().hasGoneOnSince(now));
+            assertThat(turns(cut)).isEqualTo(turns);
         } finally {
             cut.connect();
         }
@@ -145,11 +144,7 @@ class ContainerIT {
         first().hero("Nightwing");
         terminate("Nightwing");
         assertNothingLost();
-        // Dispatch logs what happened; these warnings of Hazelcast are hidden
-        assertThat(centers)
-                .flatExtracting(center -> center.getLogs().lines().toList())
-                .noneMatch(line -> line.matches(".*(is completely lost!|LockClusterStateOp"
-                        + "|Ignoring received partition table|before startup is completed).*"));
+        assertThat(centers).extracting(CenterContainer::getLogs).noneMatch(log -> log.contains("com.hazelcast"));
     }
 
     /**
@@ -166,15 +161,13 @@ class ContainerIT {
             soon().until(() -> first().get("/api/centers").size() == 2
                     && first().census().mostOverdue().toMillis() < 500);
             // the center that was removed notices a moment later
-            CenterApi alone = soon().until(
-                            () -> Stream.of(a, b)
-                                    .map(CenterContainer::api)
-                                    .filter(each -> each.get("/api/centers").size() == 1)
-                                    .findFirst(),
-                            Optional::isPresent)
-                    .orElseThrow();
-            HeroSnapshot now = alone.census();
-            await().until(() -> alone.census().hasGoneOnSince(now));
+            soon().until(() -> Stream.of(a, b)
+                            .map(CenterContainer::api)
+                            .filter(CenterApi::isReady)
+                            .count()
+                    == 1);
+            HeroSnapshot now = first().census();
+            await().until(() -> first().census().hasGoneOnSince(now));
             assertThat(first().get("/api/centers").size()).isEqualTo(2);
         } finally {
             a.reconnectWith(b);
@@ -200,7 +193,7 @@ class ContainerIT {
         assertThat(after.heroes())
                 .containsKeys(clients.created().toArray(String[]::new))
                 .containsKeys(before.heroes().keySet().toArray(String[]::new));
-        assertThat(after.heroes().values()).allMatch(hero -> hero.hasTakenEachTurnOnce(INTERVAL));
+        assertThat(after.heroes().values()).allMatch(hero -> hero.hasTakenNoTurnTwice(INTERVAL));
     }
 
     /** With two centers, as each replacement takes a start. */

@@ -35,7 +35,7 @@ class FirstBuildIT {
         String copy = "cp -R --parents .mvn LICENSE mvnw pom.xml bin src/*/pom.xml src/*/src \"$0\"";
         run(0, "sh", "-c", copy, project.toString());
 
-        Path broken = Files.writeString(project.resolve("src/grid/src/main/java/Broken.java"), "class {");
+        Path broken = Files.writeString(project.resolve("src/library/src/main/java/Broken.java"), "class {");
         assertThat(run(1, build("-Xmx200m")))
                 .contains("Broken.java:[1,6]", "dispatch: the build failed; see target/build.log");
         Files.delete(broken);

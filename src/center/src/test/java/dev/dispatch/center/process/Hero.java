@@ -1,10 +1,11 @@
 package dev.dispatch.center.process;
 
+import dev.dispatch.center.superhero.Career;
+import dev.dispatch.center.superhero.PastTurn;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.Superhero.Activity;
-import dev.dispatch.center.superhero.Turn;
+import dev.dispatch.center.superhero.TurnRandom;
 import dev.dispatch.center.superhero.TurnRules;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -22,19 +23,18 @@ record Hero(
         Instant enlistedAt) {
 
     /**
-     * Whether no turn was skipped or taken twice: each turn moves the deadline by one interval, and nothing else moves
-     * it. The first deadline is rounded down by less than an eighth of an interval.
+     * Whether no turn was taken twice: each turn moves the deadline by at least one interval. The second deadline is
+     * rounded down by less than half a second. One late turn can replace several missed ones.
      */
-    boolean hasTakenEachTurnOnce(Duration interval) {
-        Duration rounding = Duration.between(nextTurnAt, enlistedAt.plus(interval.multipliedBy(turns + 1L)));
-        return !rounding.isNegative() && rounding.compareTo(interval.dividedBy(8)) < 0;
+    boolean hasTakenNoTurnTwice(Duration interval) {
+        return nextTurnAt.plusMillis(500).isAfter(enlistedAt.plus(interval.multipliedBy(turns + 1L)));
     }
 
-    /** Whether a replay of its turns gives its health and counts. */
+    /** Whether a replay of its turns gives its health and counts. A hero of a batch has another seed. */
     boolean isReplayOf(TurnRules rules) {
-        Superhero state = new Superhero(health, activity, fightsWon, fightsLost, rests);
-        WorkerSnapshot hero =
-                new WorkerSnapshot(name, state, enlistedAt.toEpochMilli(), turns, nextTurnAt.toEpochMilli(), 0, null);
-        return turns == 0 || !Turn.last(hero, rules, 1).isEmpty();
+        long since = enlistedAt.toEpochMilli();
+        Career career = Career.begin(TurnRandom.seed(name, since), center, since);
+        Superhero hero = new Superhero(health, activity, fightsWon, fightsLost, rests, career);
+        return turns == 0 || !PastTurn.last(hero, rules, 1).isEmpty();
     }
 }

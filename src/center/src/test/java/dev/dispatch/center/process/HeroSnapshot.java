@@ -24,14 +24,14 @@ record HeroSnapshot(Instant at, Map<String, Hero> heroes) {
                 .allMatch(hero -> hero.turns() > before.hero(hero.name()).turns());
     }
 
-    /** Asserts that all heroes are there with their state, and that no turn was skipped or taken twice. */
+    /** Asserts that all heroes are there with their state, and that no turn was taken back or taken twice. */
     void assertNothingLostSince(HeroSnapshot before, Duration interval) {
         assertThat(heroes).containsOnlyKeys(before.heroes.keySet());
         assertThat(heroes.values())
                 .filteredOn(hero -> hero.turns() < before.hero(hero.name()).turns())
                 .isEmpty();
         assertThat(heroes.values())
-                .filteredOn(hero -> !hero.hasTakenEachTurnOnce(interval))
+                .filteredOn(hero -> !hero.hasTakenNoTurnTwice(interval))
                 .isEmpty();
     }
 

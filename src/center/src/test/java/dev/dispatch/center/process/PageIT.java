@@ -3,7 +3,7 @@ package dev.dispatch.center.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.center.superhero.registry.PlannedTerminations;
+import dev.dispatch.center.superhero.registry.Terminations;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
 import dev.dispatch.testing.Nightly;
@@ -298,7 +298,7 @@ class PageIT {
                     .contains("Termination undone.")) {
                 return;
             }
-            assertThat(answeredAfter).as("time until the undo failed").isGreaterThan(PlannedTerminations.GRACE);
+            assertThat(answeredAfter).as("time until the undo failed").isGreaterThan(Terminations.GRACE);
             assertThat(attempt)
                     .as("attempts that took longer than the grace period")
                     .isLessThan(UNDO_ATTEMPTS);

@@ -97,7 +97,7 @@ class StatefulSetIT {
 
             prometheus.awaitData("sum(up) == " + replicas);
             prometheus.awaitData(PrometheusQueries.ofDashboard(DASHBOARD, Map.of()));
-            prometheus.awaitData(PrometheusQueries.ofRules(RULES));
+            prometheus.awaitData(PrometheusQueries.ofCenterRules(RULES));
             prometheus.awaitHealthyRules();
 
             // A crash

@@ -16,15 +16,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Upgrades by a full stop from the released version, and one center at a time between two builds of today's. */
 class UpgradeIT {
@@ -78,22 +76,22 @@ class UpgradeIT {
 
     @Test
     void releasedVersionUpgradesOnlyByAFullStopOnSqlite() {
-        upgradeByAFullStop(useSqlite());
+        useSqlite();
+        upgradeByAFullStop();
     }
 
     @Test
     @Nightly
     void releasedVersionUpgradesOnlyByAFullStopOnPostgresql() {
         String url = PostgresqlServer.shared().createDatabase();
-        useNewStore()
-                .with("DISPATCH_STORE", "")
+        cluster.with("DISPATCH_STORE", "")
                 .with("DISPATCH_STORE_URL", url)
                 .with("DISPATCH_STORE_USERNAME", PostgresqlServer.USER)
                 .with("DISPATCH_STORE_PASSWORD", PostgresqlServer.PASSWORD);
-        upgradeByAFullStop(new DriverManagerDataSource(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD));
+        upgradeByAFullStop();
     }
 
-    private void upgradeByAFullStop(DataSource store) {
+    private void upgradeByAFullStop() {
         Path released = CenterProcess.buildReleased();
         start(released, "Gotham");
         enlist();
@@ -107,30 +105,26 @@ class UpgradeIT {
             assertThat(refusalInTheStore(TODAY)).contains("A version of Dispatch with another protocol uses", remedy);
         });
 
+        HeroSnapshot beforeUpgrade = apis.get(0).census();
         stopAll();
         start(TODAY, "Gotham");
         assertNothingLost();
-        underLoad("After", () -> {
-            assertThat(refusalOnTheNetwork(released)).contains("The protocol of this version is");
-            assertThat(refusalInTheStore(released)).contains("start the version that wrote it");
-        });
+        apis.get(0).census().assertNothingLostSince(beforeUpgrade, INTERVAL);
+        underLoad(
+                "After",
+                () -> assertThat(refusalOnTheNetwork(released))
+                        .contains("all centers of a cluster must have the same"));
 
-        // The way back
+        // The way back leads to the moment of the upgrade
         stopAll();
-        new JdbcTemplate(store).update("UPDATE runs SET partitions = 53");
         start(released, "Gotham");
-        assertNothingLost();
+        assertThat(apis.get(0).census().heroes())
+                .containsOnlyKeys(beforeUpgrade.heroes().keySet());
     }
 
-    private DataSource useSqlite() {
-        Path file = folder.resolve("heroes.db");
-        useNewStore().with("DISPATCH_STORE", "sqlite").with("DISPATCH_STORE_FILE", file.toString());
-        return new DriverManagerDataSource("jdbc:sqlite:" + file);
-    }
-
-    private static ProcessCluster useNewStore() {
-        // With catch-up, the number of turns follows from the time, also after a full stop
-        return cluster.without("DISPATCH_STORE").with("DISPATCH_STORE_AFTER_OUTAGE", "catch-up");
+    private void useSqlite() {
+        cluster.with("DISPATCH_STORE", "sqlite")
+                .with("DISPATCH_STORE_FILE", folder.resolve("heroes.db").toString());
     }
 
     private void start(Path project, String... cities) {
@@ -139,8 +133,7 @@ class UpgradeIT {
     }
 
     private void enlist() {
-        var answer = apis.get(0).send("POST", "/api/heroes/batch", "{\"count\": %d}".formatted(HEROES));
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(201);
+        apis.get(0).enlist(HEROES);
         living.addAll(apis.get(0).census().heroes().keySet());
         assertThat(living).hasSize(HEROES);
         CenterApi.awaitBackups(apis);
@@ -165,8 +158,15 @@ class UpgradeIT {
         apis.clear();
     }
 
+    /** Starts a center with a store of its own, because it would else notice the other version in the store first. */
     private String refusalOnTheNetwork(Path project) {
-        return refusal(cluster.startIn(project, "Capitol").get(0));
+        Map<String, String> settings = Map.of(
+                "CITY_NAME", "Capitol",
+                "PORT", "0",
+                "DISPATCH_STORE", "sqlite",
+                "DISPATCH_STORE_URL", "",
+                "DISPATCH_STORE_FILE", folder.resolve(UUID.randomUUID() + ".db").toString());
+        return refusal(cluster.startIn(project, "bin/center", settings));
     }
 
     /** Starts a center beyond the ports at which the centers look for each other. */
@@ -220,10 +220,7 @@ class UpgradeIT {
                 .isEmpty();
     }
 
-    /**
-     * After a quick restart, heroes repeat all turns since their rows were saved. So only the time without progress has
-     * a limit.
-     */
+    /** A busy machine can be far behind after a restart. So only the time without progress has a limit. */
     private static void awaitTurnsUpTo(Instant time, CenterApi api) {
         Instant reached = Instant.MIN;
         while (!reached.isAfter(time)) {

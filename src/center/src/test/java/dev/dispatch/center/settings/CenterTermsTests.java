@@ -2,7 +2,6 @@ package dev.dispatch.center.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.grid.settings.Terms;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -12,8 +11,9 @@ class CenterTermsTests {
         An instance waits for other instances              | A center waits for other centers
         Set dispatch.cluster.minimum-instances=%d. Then stop | Set DISPATCH_CLUSTER_MINIMUM_CENTERS=%d. Then stop
         dispatch.instance-name %s is taken by an instance           | CITY_NAME %s is taken by a center
+        data/instance/dispatch.db is read-only | data/instance/dispatch.db is read-only
         """)
     void engineSpeaksOfCentersAndVariables(String template, String message) {
-        assertThat(Terms.of(template)).isEqualTo(message);
+        assertThat(CenterTerms.of(template)).isEqualTo(message);
     }
 }

@@ -4,7 +4,7 @@ import static dev.dispatch.testing.SettingTables.documentedSettings;
 import static dev.dispatch.testing.SettingTables.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.testing.SettingTables;
 import java.util.HashMap;
 import java.util.List;

@@ -3,8 +3,8 @@ package dev.dispatch.center.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.dispatch.grid.settings.ListenAddress;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.ListenAddress;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.TestSettings;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package dev.dispatch.center.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.grid.settings.UnknownSettings;
+import dev.dispatch.settings.UnknownSettings;
 import dev.dispatch.testing.LoggedWarnings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

@@ -1,15 +1,10 @@
 package dev.dispatch.center.store;
 
-import static dev.dispatch.center.superhero.roster.TestRosters.RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.sql.dialect.Dialects;
-import dev.dispatch.grid.sql.pool.ConnectionPool;
+import dev.dispatch.center.settings.CenterTerms;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.Mount;
 import dev.dispatch.testing.Slow;
 import java.io.IOException;
@@ -18,8 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,17 +34,8 @@ class RefusedFileTests {
 
     @BeforeAll
     static void create(@TempDir Path folder) throws IOException {
-        Path file = folder.resolve("heroes.db");
-        try (ConnectionPool pool = ConnectionPool.sqlite(file, false)) {
-            HeroDatabase database = database(pool, file);
-            database.migrate();
-            database.runs().open(() -> 0, RULES, 1, true, false);
-            List<WorkerSnapshot> heroes = IntStream.range(0, 5_000)
-                    .mapToObj(i -> RULES.newcomer("Hero " + i, 0))
-                    .toList();
-            database.save(1, Map.of(new RosterId(HeroDatabase.KIND, 0), heroes));
-        }
-        content = Files.readAllBytes(file);
+        TestStore.withoutHeroes("SQLITE", folder).addFormerHeroes(5_000);
+        content = Files.readAllBytes(folder.resolve("heroes.db"));
     }
 
     @BeforeEach
@@ -59,27 +43,17 @@ class RefusedFileTests {
         file = Files.write(folder.resolve("heroes.db"), content);
     }
 
-    private static HeroDatabase database(ConnectionPool pool, Path file) {
-        return new HeroDatabase(pool, Dialects.SQLITE, file.toString(), "dispatch");
-    }
-
-    /** As a center starts just after the last one has stopped. */
     private static void start(Path file) {
-        try (ConnectionPool pool = ConnectionPool.sqlite(file, false)) {
-            HeroDatabase database = database(pool, file);
-            database.migrate();
-            database.runs().check(RULES, 1, false);
-        }
+        new TestStore("jdbc:sqlite:" + file).open();
     }
 
     private static void assertRefused(Path file, String line) {
         assertThatThrownBy(() -> start(file))
-                .satisfies(e -> assertThat(e instanceof StartRefusedException
-                                || (e instanceof StoreException failure && failure.isPermanent()))
-                        .isTrue())
+                .isInstanceOf(StartRefusedException.class)
                 .hasMessageStartingWith(file + " ")
-                .hasMessageContaining(line)
-                .message()
+                .extracting(refusal -> CenterTerms.of(refusal.getMessage()))
+                .asString()
+                .contains(line)
                 .doesNotContain("\n");
     }
 

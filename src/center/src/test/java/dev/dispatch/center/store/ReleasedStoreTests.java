@@ -1,120 +1,101 @@
 package dev.dispatch.center.store;
 
+import static dev.dispatch.center.store.TestStore.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.TurnRules;
-import dev.dispatch.center.superhero.roster.HeroRoster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.dialect.Dialects;
-import dev.dispatch.grid.sql.pool.ConnectionPool;
+import dev.dispatch.testing.DatabaseSource;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.jdbc.core.simple.JdbcClient;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What any version has stored opens whole. Each folder has the file that its commit left after a graceful stop. */
+/**
+ * What any version has stored is imported whole. Each folder has the file that its commit left after a graceful stop.
+ */
 @ParameterizedClass
-@ValueSource(strings = {"9602d68", "bd7e38c7", "962c71c0", "5d735c8a", "9ad7f5fa", "a7887636", "fcaee9ec"})
+@DatabaseSource({
+    "SQLITE | 9602d68",
+    "SQLITE | bd7e38c7",
+    "SQLITE | 962c71c0",
+    "SQLITE | 5d735c8a",
+    "SQLITE | 9ad7f5fa",
+    "SQLITE | a7887636",
+    "SQLITE | fcaee9ec",
+    "POSTGRESQL | 9602d68",
+    "POSTGRESQL | fcaee9ec"
+})
 class ReleasedStoreTests {
-    private static final Path RELEASED = Path.of("src/center/src/test/resources/released");
     private static final TurnRules RULES = new TurnRules(Duration.ofSeconds(1), 0.25, 0.5, 40, 40);
-    private static final int PARTITIONS = 53;
 
-    private record Row(
-            int roster,
-            String name,
-            int turns,
-            @Nullable Long endedAt,
-            @Nullable String endedBy) {}
+    private final String version;
+    private final TestStore store;
 
-    @TempDir
-    Path folder = Path.of("");
-
-    private ConnectionPool pool = ConnectionPool.postgresql("jdbc:postgresql:unused", null, null);
-    private HeroDatabase database = new HeroDatabase(pool, Dialects.SQLITE, "", "");
-
-    private final Path files;
-
-    ReleasedStoreTests(String version) {
-        files = RELEASED.resolve(version);
-    }
-
-    @BeforeEach
-    void open() throws IOException {
-        Path file = Files.copy(files.resolve("heroes.sqlite.db"), folder.resolve("heroes.db"));
-        pool = ConnectionPool.sqlite(file, false);
-        database = new HeroDatabase(pool, Dialects.SQLITE, file.toString(), "dispatch");
-        database.migrate();
-        database.runs().open(System::currentTimeMillis, RULES, PARTITIONS, true, false);
-    }
-
-    @AfterEach
-    void close() {
-        pool.close();
+    ReleasedStoreTests(String database, String version, @TempDir Path folder) throws IOException {
+        this.version = version;
+        this.store = TestStore.released(version, database, folder);
     }
 
     /** Compares them with what the API of that version returned later. */
     @Test
-    void livingHeroesGoOnAsInTheVersionThatStoredThem() throws IOException {
-        JsonMapper json = new JsonMapper();
-        JsonNode heroes = json.readTree(Files.readString(files.resolve("living-heroes.json")));
+    void livingHeroesGoOnAsInTheVersionThatStoredThem() {
+        JsonNode heroes = JSON.readTree(TestStore.RELEASED.resolve(version).resolve("living-heroes.json"));
+
+        store.open();
 
         assertThat(heroes).isNotEmpty().allSatisfy(hero -> {
-            WorkerSnapshot now =
-                    goOn(hero.get("name").asString(), hero.get("turns").asInt());
-            ObjectNode present = json.valueToTree(now.state());
-            present.put("name", now.name());
-            present.put("turns", now.turns());
-            present.put("enlistedAt", Instant.ofEpochMilli(now.enlistedAt()).toString());
+            String name = hero.get("name").asString();
+            assertThat(store.living()).contains(name);
+            Superhero state = store.state(name);
+            while (state.turns() < hero.get("turns").asInt()) {
+                state = RULES.turn(state);
+            }
+            ObjectNode present = JSON.valueToTree(state);
+            present.put("name", name);
+            present.put(
+                    "enlistedAt",
+                    Instant.ofEpochMilli(state.career().enlistedAt()).toString());
             assertThat(present.retain(hero.propertyNames())).isEqualTo(hero);
         });
     }
 
-    /** The hero after that many turns. */
-    private WorkerSnapshot goOn(String name, int turns) {
-        int key = rows().stream()
-                .filter(row -> row.name().equals(name))
-                .findFirst()
-                .orElseThrow()
-                .roster();
-        HeroRoster roster = database.load(key, System.currentTimeMillis(), true);
-        WorkerSnapshot hero = Objects.requireNonNull(roster.find(name));
-        while (hero.turns() < turns) {
-            roster.replay(hero.nextTurnAt(), 0, RULES);
-            hero = Objects.requireNonNull(roster.find(name));
-        }
-        return hero;
+    @Test
+    void livingHeroesHaveTakenAllTurnsUntilTheLastHeartbeat() {
+        store.open();
+
+        assertThat(store.number("""
+                        SELECT count(*) FROM heroes h JOIN dispatch_workers w ON w.name = h.name, runs r
+                        WHERE w.ended_at IS NULL AND w.next_turn_at = h.next_turn_at + 1000 * (w.turn - h.turns)
+                        AND w.next_turn_at > r.last_alive_at
+                        AND (w.turn = h.turns OR w.next_turn_at <= r.last_alive_at + 1000)""")).isPositive().isEqualTo(store.living().size());
     }
 
     @Test
-    void endedHeroesStayAsTheyWere() {
-        assertThat(rows())
-                .filteredOn(row -> row.endedBy() != null)
-                .hasSize(15)
-                .allSatisfy(row -> assertThat(database.find(row.roster(), row.name()))
-                        .hasValueSatisfying(hero -> assertThat(new Row(
-                                        row.roster(), hero.name(), hero.turns(), hero.endedAt(), "" + hero.cause()))
-                                .isEqualTo(row)));
+    void viewShowsTheEndedHeroesAsBefore() {
+        List<Map<String, Object>> ended =
+                store.sql().queryForList("SELECT * FROM heroes_view WHERE ended_at IS NOT NULL");
+
+        store.open();
+
+        assertThat(ended).hasSize(15);
+        assertThat(store.rows("heroes_view")).hasSize(45).containsAll(ended);
     }
 
-    private List<Row> rows() {
-        return JdbcClient.create(pool)
-                .sql("SELECT * FROM heroes")
-                .query(Row.class)
-                .list();
+    @Test
+    void formerTablesStayUntouched() {
+        List<Map<String, Object>> before = store.formerRows();
+
+        store.open();
+        store.open();
+
+        assertThat(store.formerRows()).isEqualTo(before);
     }
 }

@@ -1,17 +1,13 @@
 package dev.dispatch.center.superhero;
 
-import static dev.dispatch.center.superhero.roster.TestRosters.GOTHAM;
-import static dev.dispatch.center.superhero.roster.TestRosters.RULES;
-import static dev.dispatch.center.superhero.roster.TestRosters.beat;
+import static dev.dispatch.center.superhero.TestHeroes.RULES;
+import static dev.dispatch.center.superhero.TestHeroes.life;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.dispatch.center.superhero.roster.HeroRoster;
-import dev.dispatch.center.superhero.roster.TurnReport;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.UUID;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -25,26 +21,19 @@ class LifetimeDistributionTests {
 
     @BeforeAll
     static void runUntilAllHaveFallen() {
-        HeroRoster roster = new HeroRoster();
-        roster.enlist(
-                new UUID(0, 0),
-                IntStream.range(0, HEROES).mapToObj(i -> "Hero " + i).toList(),
-                0,
-                RULES);
-        for (int turn = 1; roster.size() > 0; turn++) {
-            TurnReport report = beat(roster, GOTHAM, 4_000L * turn);
-            won += report.outcomes()[Turn.Outcome.WON.ordinal()];
-            lost += report.outcomes()[Turn.Outcome.LOST.ordinal()];
-            for (int fallen = 0; fallen < report.fallen().size(); fallen++) {
-                lives.add(turn);
-            }
+        for (int i = 0; i < HEROES; i++) {
+            Superhero fallen =
+                    life("Hero " + i, RULES).reduce((before, after) -> after).orElseThrow();
+            lives.add(fallen.turns());
+            won += fallen.fightsWon();
+            lost += fallen.fightsLost();
         }
+        Collections.sort(lives);
     }
 
     @Test
     void lifetimesHaveTheExpectedDistribution() {
         double mean = lives.stream().mapToInt(Integer::intValue).average().orElseThrow();
-        assertThat(lives).hasSize(HEROES);
         assertThat(mean).isCloseTo(26.3, within(0.4));
         assertThat(percentile(50)).isBetween(20, 22);
         assertThat(percentile(5)).isBetween(6, 8);

@@ -1,8 +1,8 @@
 package dev.dispatch.center.web;
 
-import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
-import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.hook.ClusterMember;
+import dev.dispatch.worker.WorkerQuery;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -38,8 +38,8 @@ public @interface CenterTest {
         public void beforeEach(ExtensionContext test) {
             ApplicationContext center = SpringExtension.getApplicationContext(test);
             // a center that waits for more centers has no heroes, and refuses all commands
-            if (center.getBean(Centers.class).instances().gate().hasEnoughInstances()) {
-                center.getBean(HeroRegistry.class).terminate(WorkerSelection.matching(""));
+            if (center.getBean(ClusterMember.class).shortage() == null) {
+                center.getBean(HeroRegistry.class).terminateAll(WorkerQuery.all());
             }
         }
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.dispatch.center.feed.FeedEvent;
-import dev.dispatch.grid.roster.WorkerOrder;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,19 +30,18 @@ class HeroViewTests {
     @Test
     void queryIsParsedToEqualView() {
         HeroView view = new HeroView(
-                "50 % & more = ü",
-                new WorkerOrder("health"), true, 7, 500, Set.of(FeedEvent.Type.REHOMED, FeedEvent.Type.FALLEN));
+                "50 % & more = ü", "health", true, 7, 500, Set.of(FeedEvent.Type.REHOMED, FeedEvent.Type.FALLEN));
 
         assertThat(viewOf(view.query())).isEqualTo(view);
     }
 
     @Test
     void sortingBySameFieldTwiceReversesOrder() {
-        HeroView view = HeroView.DEFAULT.onPage(3).sortedBy(new WorkerOrder("health"));
+        HeroView view = HeroView.DEFAULT.onPage(3).sortedBy("health");
 
         assertThat(view.href()).isEqualTo("/?sort=health,asc");
-        assertThat(view.sortedBy(new WorkerOrder("health")).href()).isEqualTo("/?sort=health,desc");
-        assertThat(view.sortedBy(WorkerOrder.NAME).href()).isEqualTo("/");
+        assertThat(view.sortedBy("health").href()).isEqualTo("/?sort=health,desc");
+        assertThat(view.sortedBy("name").href()).isEqualTo("/");
     }
 
     @Test

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.beans;
 
 import dev.dispatch.engine.turn.recurring.RecurringMethod;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.Worker;

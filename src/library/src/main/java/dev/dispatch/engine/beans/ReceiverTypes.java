@@ -1,7 +1,7 @@
 package dev.dispatch.engine.beans;
 
 import dev.dispatch.engine.state.MessageCodec;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.beans;
 
 import dev.dispatch.engine.settings.KindSettings;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Pipelined;
 import dev.dispatch.worker.Receiver;

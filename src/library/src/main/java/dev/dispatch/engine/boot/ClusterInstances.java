@@ -1,8 +1,8 @@
 package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.Engine;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.worker.WorkerInstance;
 import dev.dispatch.worker.WorkerInstances;
 import dev.dispatch.worker.WorkersUnavailableException;

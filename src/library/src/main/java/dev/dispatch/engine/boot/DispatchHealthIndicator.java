@@ -1,9 +1,9 @@
 package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.Engine;
-import dev.dispatch.engine.store.CommitStatus;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.store.StoreHealth;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.store.StoreHealth;
+import dev.dispatch.engine.store.StoreStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -75,7 +75,7 @@ final class DispatchHealthIndicator implements HealthIndicator {
                 .build();
     }
 
-    private static Health store(CommitStatus store) {
+    private static Health store(StoreStatus store) {
         Health health = StoreHealth.of(store, new Health.Builder());
         String outage = store.outage();
         return Health.status(outage == null ? health.getStatus() : StoreHealth.AT_RISK)

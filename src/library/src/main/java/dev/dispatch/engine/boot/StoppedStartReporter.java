@@ -1,7 +1,7 @@
 package dev.dispatch.engine.boot;
 
-import dev.dispatch.grid.settings.ProcessShutdown;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.ProcessShutdown;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import org.slf4j.Logger;

@@ -1,14 +1,16 @@
 package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.Engine;
+import dev.dispatch.engine.ProgramMember;
 import dev.dispatch.engine.beans.WorkersRegistrar;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.settings.LibrarySetting;
 import dev.dispatch.engine.testkit.ManualClock;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.recurring.RecurringMethod;
-import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.settings.UnknownSettings;
+import dev.dispatch.hook.Program;
+import dev.dispatch.settings.StartRefusedException;
+import dev.dispatch.settings.UnknownSettings;
 import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.WorkerInstances;
@@ -85,6 +87,14 @@ class WorkersAutoConfiguration {
         return new EngineLifecycle.StorePause(engine, application);
     }
 
+    @Bean("dispatch.member")
+    @Conditional(Enabled.class)
+    @ConditionalOnBean(Program.class)
+    ProgramMember dispatchMember(Engine engine, ApplicationContext application) {
+        var unused = application.getBeansOfType(Workers.class); // each of them adds its kind to the engine
+        return new ProgramMember(engine, application);
+    }
+
     @Bean("dispatch.instances")
     WorkerInstances dispatchInstances(ObjectProvider<Engine> engines) {
         return new ClusterInstances(engines.getIfAvailable());
@@ -97,15 +107,22 @@ class WorkersAutoConfiguration {
                 Workers.class,
                 kinds -> {
                     if (isEnabled(settings)) {
-                        UnknownSettings.warnInApplication(
-                                settings,
-                                LibrarySetting.ALL.stream()
-                                        .map(setting -> setting.name().replace("dispatch.", ""))
-                                        .toList());
+                        warnOfUnknownSettings(settings, beans);
                         kinds.checkKeys();
                     }
                 },
                 kind -> isEnabled(settings) ? beans.getBean(Engine.class).add(kind) : refusing(kind));
+    }
+
+    /** A {@link Program} has settings of its own, so it checks the names itself. */
+    private static void warnOfUnknownSettings(Environment settings, ListableBeanFactory beans) {
+        if (beans.getBeanNamesForType(Program.class, false, false).length == 0) {
+            UnknownSettings.warn(
+                    settings,
+                    LibrarySetting.ALL.stream()
+                            .map(setting -> setting.name().replace("dispatch.", ""))
+                            .toList());
+        }
     }
 
     /** Runs before the application creates its beans, so nothing has touched its database yet. */

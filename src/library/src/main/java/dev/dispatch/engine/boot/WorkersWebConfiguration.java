@@ -14,7 +14,7 @@ import dev.dispatch.engine.console.ConsoleAccess;
 import dev.dispatch.engine.console.ConsoleRoutes;
 import dev.dispatch.engine.console.KindLookup;
 import dev.dispatch.engine.settings.LibrarySetting;
-import dev.dispatch.grid.settings.InvalidSettingsException;
+import dev.dispatch.settings.InvalidSettingsException;
 import dev.dispatch.worker.Workers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -2,11 +2,11 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.OutboxRow.Operation;
 import dev.dispatch.engine.turn.CurrentTurn;
-import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.worker.OnCommit;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;

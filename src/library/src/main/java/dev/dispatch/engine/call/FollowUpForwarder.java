@@ -1,7 +1,7 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.call.FollowUpDelivery.Progress;
-import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;

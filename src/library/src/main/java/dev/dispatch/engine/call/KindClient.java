@@ -2,19 +2,31 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.call.watch.WatchPoller;
 import dev.dispatch.engine.cluster.KindPause;
+import dev.dispatch.engine.cluster.LocatedWorker;
+import dev.dispatch.engine.cluster.PageRequest;
 import dev.dispatch.engine.cluster.ReplicatingClient;
+import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.cluster.SnapshotPage;
+import dev.dispatch.engine.cluster.WorkerPager;
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.heap.HeapLimit;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.WorkerSearch;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
@@ -23,19 +35,7 @@ import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.engine.turn.pool.PoolGate;
-import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.PageRequest;
-import dev.dispatch.grid.registry.RosterClient;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.registry.SnapshotPage;
-import dev.dispatch.grid.registry.WorkerPager;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSearch;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
-import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
@@ -184,7 +184,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
     }
 
     @Override
-    public CompletableFuture<Roster.Slice> queryOnce(int key, RosterQuery<Roster.Slice> query) {
+    public CompletableFuture<Slice> queryOnce(int key, RosterQuery<Slice> query) {
         return accepting().cluster().queryOnce(key, query);
     }
 
@@ -196,6 +196,11 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
     @Override
     public LocatedWorker locate(WorkerSnapshot worker) {
         return accepting().cluster().locate(worker);
+    }
+
+    @Override
+    public String ownerName(int key) {
+        return accepting().cluster().ownerName(key);
     }
 
     @Override

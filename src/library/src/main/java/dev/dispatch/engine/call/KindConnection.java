@@ -1,14 +1,14 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.KindPause;
+import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.store.outbox.writer.OutboxWriter;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
-import dev.dispatch.grid.registry.RosterClient;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public interface KindConnection<S> extends RosterClient {
 
     WorkerKind<S> kind();
+
+    /** The name of the instance that owns a roster, as far as this instance knows. */
+    String ownerName(int key);
 
     /**
      * Sends a message, and returns its reply once that is as safe as an acknowledged change.

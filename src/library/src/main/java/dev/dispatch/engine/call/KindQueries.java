@@ -1,21 +1,24 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.cluster.PageRequest;
+import dev.dispatch.engine.cluster.SnapshotPage;
+import dev.dispatch.engine.cluster.WorkerPager;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.model.roster.WorkerOrder;
+import dev.dispatch.engine.model.roster.WorkerSearch;
+import dev.dispatch.engine.model.roster.WorkerSearch.Filter;
+import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.value.Criteria;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.registry.PageRequest;
-import dev.dispatch.grid.registry.SnapshotPage;
-import dev.dispatch.grid.registry.WorkerPager;
-import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerSearch;
-import dev.dispatch.grid.roster.WorkerSearch.Filter;
-import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.WorkerQuery;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Translates a {@link WorkerQuery} for the rosters of one kind, and runs it there. Thread-safe. */
@@ -50,6 +53,16 @@ final class KindQueries {
     long count(WorkerQuery query) {
         Criteria criteria = criteriaOf(query);
         return pager.count(new WorkerSearch(criteria.namePart(), WorkerOrder.NAME, false, null, filter(criteria)));
+    }
+
+    Map<String, Long> countByInstance() {
+        // Only the sizes matter, so the sweep names no real instance
+        return rosters.query(rosters.keys(), new RosterQuery.Sweep(new UUID(0, 0))).entrySet().stream()
+                .filter(roster -> roster.getValue().workers() > 0)
+                .collect(Collectors.toUnmodifiableMap(
+                        roster -> rosters.ownerName(roster.getKey()),
+                        roster -> (long) roster.getValue().workers(),
+                        Long::sum));
     }
 
     long terminate(WorkerQuery query) {

@@ -1,8 +1,11 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.call.watch.Watches;
+import dev.dispatch.engine.cluster.LocatedWorker;
+import dev.dispatch.engine.cluster.SnapshotPage;
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.RosterMail.SendResult;
@@ -10,6 +13,8 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Rejections;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -18,13 +23,6 @@ import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.engine.turn.pool.CallerLimit;
-import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.registry.SnapshotPage;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.Tombstone;
-import dev.dispatch.grid.roster.WorkerSelection;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.Ended;
 import dev.dispatch.worker.InsufficientMemoryException;
 import dev.dispatch.worker.MailboxFullException;
@@ -457,6 +455,16 @@ public class KindWorkers<S> implements Workers<S> {
     }
 
     @Override
+    public Map<String, Long> countByInstance() {
+        return queries.countByInstance();
+    }
+
+    @Override
+    public String instanceOf(String name) {
+        return rosters.ownerName(rosters.key(encoder.checkLookup(name)));
+    }
+
+    @Override
     public WorkerWatch watch(String name, Consumer<? super Optional<Status<S>>> listener) {
         Objects.requireNonNull(listener, "The listener is null");
         return watches.add(encoder.checkLookup(name), this::status, listener);
@@ -473,7 +481,7 @@ public class KindWorkers<S> implements Workers<S> {
                 worker.name(),
                 kind.read(worker).state(),
                 located.instance(),
-                worker.nextTurnAt() == Roster.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
+                worker.nextTurnAt() == WorkerSnapshot.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
                 entry.paused(),
                 Watches.lastFailure(entry));
     }
@@ -503,7 +511,7 @@ public class KindWorkers<S> implements Workers<S> {
                 worker.name(),
                 kind.read(worker).state(),
                 Instant.ofEpochMilli(worker.endedAt()),
-                worker.cause() != Tombstone.Cause.FALLEN,
+                worker.cause() != WorkerSnapshot.Cause.FALLEN,
                 failure == null ? null : failure.message());
     }
 }

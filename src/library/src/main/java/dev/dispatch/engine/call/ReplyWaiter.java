@@ -1,6 +1,7 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.ReplicatingClient;
+import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.cluster.protocol.MessageCommand.CallProgress;
@@ -8,7 +9,6 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.turn.pool.CallerLimit;
-import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.time.InstantSource;

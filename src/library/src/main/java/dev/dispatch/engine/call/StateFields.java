@@ -3,10 +3,10 @@ package dev.dispatch.engine.call;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import dev.dispatch.engine.cluster.protocol.JsonField;
 import dev.dispatch.engine.cluster.protocol.JsonField.Names;
+import dev.dispatch.engine.model.roster.FieldValue;
+import dev.dispatch.engine.model.roster.StateField;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.state.WrittenProperties;
-import dev.dispatch.grid.roster.FieldValue;
-import dev.dispatch.grid.roster.StateField;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -34,6 +34,9 @@ import tools.jackson.databind.SerializationFeature;
 /**
  * Translates the Java name of a field into a {@link JsonField}. It refuses each field that a roster could not compare
  * as Java does, because the query would silently give a wrong result. Thread-safe.
+ *
+ * <p>The caller describes the fields, because a roster runs no code of the application, and its owner may lack the
+ * bean.
  */
 final class StateFields {
 

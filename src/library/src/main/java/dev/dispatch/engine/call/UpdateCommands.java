@@ -1,12 +1,12 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.roster.ProcessedCommands;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.grid.roster.ProcessedCommands;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;
 import java.time.InstantSource;

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.roster.WorkerName;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.state.UnplacedFieldsException;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.Objects;

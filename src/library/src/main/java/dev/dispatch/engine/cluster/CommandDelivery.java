@@ -3,12 +3,11 @@ package dev.dispatch.engine.cluster;
 import com.hazelcast.cluster.Member;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.DurableCommand;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.model.roster.CallTimes;
 import dev.dispatch.engine.model.value.Acknowledgment;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.registry.RetryingClient;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.roster.CallTimes;
-import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
+import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -170,7 +169,7 @@ final class CommandDelivery {
         for (Copy copy : List.copyOf(open)) {
             if (copy.outcome().isDone() && open.remove(copy)) {
                 acknowledgments.forget(copy.ticket());
-                retryAt = client.nanoTime().getAsLong() + RetryingClient.RETRY_DELAY.toNanos();
+                retryAt = client.nanoTime().getAsLong() + ReplicatingClient.RETRY_DELAY.toNanos();
                 try {
                     if (accept(copy, copy.outcome().join())) {
                         return true;

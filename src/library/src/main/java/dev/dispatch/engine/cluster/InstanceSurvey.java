@@ -1,13 +1,13 @@
 package dev.dispatch.engine.cluster;
 
-import static dev.dispatch.grid.member.RecordCodec.recordType;
+import static dev.dispatch.engine.member.RecordCodec.recordType;
 
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.member.PeerQuery;
 import dev.dispatch.engine.model.history.FailureGroup;
-import dev.dispatch.grid.member.PeerQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,13 +1,13 @@
 package dev.dispatch.engine.cluster;
 
-import static dev.dispatch.grid.member.RecordCodec.recordType;
+import static dev.dispatch.engine.member.RecordCodec.recordType;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.grid.member.PeerQuery;
+import dev.dispatch.engine.member.PeerQuery;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,34 +1,49 @@
 package dev.dispatch.engine.cluster;
 
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.core.IndeterminateOperationStateException;
+import com.hazelcast.core.LocalMemberResetException;
+import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
 import dev.dispatch.engine.cluster.protocol.MemoryCommand;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
-import dev.dispatch.grid.cluster.Gate;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.registry.RetryingClient;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.CallTimes;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
+import dev.dispatch.engine.instances.Gate;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.model.roster.CallTimes;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries the commands and queries of one kind to the owners of its rosters, and retries them. Thread-safe.
+ * Carries the commands and queries of one kind to the owners of its rosters, and retries them for ten seconds at most.
+ * A retried command keeps its id, so it is executed once. Thread-safe.
  *
  * <p>A change returns when the backups have it. With a store, it also waits for its save, as far as
  * {@code dispatch.store.acknowledge} asks for that. With {@code prefer-stored}, a change also succeeds during an
@@ -37,7 +52,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A long save does not count as an outage. Otherwise changes would return before they are saved.
  */
-public class ReplicatingClient extends RetryingClient {
+public class ReplicatingClient implements RosterClient {
+    public static final Duration RETRY_DELAY = Duration.ofMillis(20);
+
+    private final Rosters rosters;
+    private final Instances instances;
+    private final DispatchProperties properties;
+    private final LongSupplier nanoTime;
+    private final LongConsumer parkNanos;
 
     final String kind;
     private final @Nullable Acknowledgments acknowledgments;
@@ -48,24 +70,67 @@ public class ReplicatingClient extends RetryingClient {
      */
     final Map<Integer, Long> loads = new ConcurrentHashMap<>();
 
-    /** {@code acknowledgments} reports the saves, and is null without a store. */
+    /**
+     * @param acknowledgments reports the saves; null without a store
+     * @param nanoTime that of the system or of a simulation, like {@code parkNanos}
+     */
     public ReplicatingClient(
             String kind,
-            BatchingRosters rosters,
+            Rosters rosters,
             Instances instances,
             DispatchProperties properties,
             @Nullable Acknowledgments acknowledgments,
             LongSupplier nanoTime,
             LongConsumer parkNanos) {
-        super(rosters, instances, properties, nanoTime, parkNanos);
+        this.rosters = rosters;
+        this.instances = instances;
+        this.properties = properties;
+        this.nanoTime = nanoTime;
+        this.parkNanos = parkNanos;
         this.kind = kind;
         this.acknowledgments = acknowledgments;
     }
 
-    @Override
-    public BatchingRosters rosters() {
-        return (BatchingRosters) super.rosters();
+    public Rosters rosters() {
+        return rosters;
     }
+
+    public Instances instances() {
+        return instances;
+    }
+
+    public DispatchProperties properties() {
+        return properties;
+    }
+
+    public LongSupplier nanoTime() {
+        return nanoTime;
+    }
+
+    public Gate gate() {
+        return instances.gate();
+    }
+
+    @Override
+    public Set<Integer> keys() {
+        return rosters.all();
+    }
+
+    @Override
+    public int key(String name) {
+        return rosters.key(name);
+    }
+
+    @Override
+    public LocatedWorker locate(WorkerSnapshot worker) {
+        return rosters.locate(worker);
+    }
+
+    public String ownerName(int key) {
+        return rosters.ownerName(key);
+    }
+
+    // Changes
 
     @Override
     public int change(Map<Integer, ? extends RosterCommand<Integer>> commands) {
@@ -85,11 +150,27 @@ public class ReplicatingClient extends RetryingClient {
         if (acknowledgments != null) {
             return changeDurably(commands, rule, acknowledgments);
         }
-        return this.<Integer>deliver(commands, MemoryCommand::new, nanoTime().getAsLong(), gate().admitChange())
-                .values()
-                .stream()
+        return deliver(commands, nanoTime().getAsLong(), gate().admitChange()).values().stream()
                 .mapToInt(Integer::intValue)
                 .sum();
+    }
+
+    /** Executes one command for each roster without a store, in parallel. {@code ticket} is from the gate. */
+    private Map<Integer, Integer> deliver(
+            Map<Integer, ? extends RosterCommand<Integer>> commands, long start, int ticket) {
+
+        Map<Integer, CompletionStage<@Nullable Integer>> sent = new HashMap<>();
+        commands.forEach((key, command) -> sent.put(key, rosters.submit(key, new MemoryCommand(command))));
+        Map<Integer, Integer> answers = new HashMap<>();
+        commands.forEach((key, command) -> {
+            Supplier<CompletionStage<@Nullable Integer>> repeat = () -> {
+                gate().confirmChange(ticket);
+                return rosters.submit(key, new MemoryCommand(command));
+            };
+            answers.put(key, await(start, Objects.requireNonNull(sent.get(key)), repeat, Objects::nonNull));
+        });
+        gate().confirmChange(ticket);
+        return answers;
     }
 
     /** Sends all commands at once, and repeats each one until it is acknowledged, or the time is up. */
@@ -151,10 +232,25 @@ public class ReplicatingClient extends RetryingClient {
         return all.stream().anyMatch(CommandDelivery::mayHaveRun) ? Gate.UNKNOWN : Gate.REFUSED;
     }
 
+    // Queries
+
+    /** Without a store, rosters that do not exist yet have no answer. */
     @Override
     public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
         long start = nanoTime().getAsLong();
         return query(start, keys, ifCompared(awaitPermit(start), query));
+    }
+
+    private <R> Map<Integer, R> query(long start, Set<Integer> keys, RosterQuery<R> query) {
+        if (keys.size() == 1) { // takes a fraction of the time
+            int key = keys.iterator().next();
+            R answer = this.<@Nullable R>await(
+                    start,
+                    () -> rosters.submit(key, query),
+                    each -> isComplete(start, keys, each == null ? Set.of() : keys));
+            return answer == null ? Map.of() : Map.of(key, answer);
+        }
+        return await(start, () -> rosters.submit(keys, query), answers -> isComplete(start, keys, answers.keySet()));
     }
 
     private static <R> RosterQuery<R> ifCompared(Permit permit, RosterQuery<R> query) {
@@ -162,7 +258,7 @@ public class ReplicatingClient extends RetryingClient {
     }
 
     @Override
-    public CompletableFuture<Roster.Slice> queryOnce(int key, RosterQuery<Roster.Slice> query) {
+    public CompletableFuture<Slice> queryOnce(int key, RosterQuery<Slice> query) {
         Permit permit = gate().permit();
         if (!permit.isGranted() || gate().awaitsOwnPromotion()) {
             return CompletableFuture.failedFuture(new WorkersUnavailableException(permit.reason(), null));
@@ -174,17 +270,16 @@ public class ReplicatingClient extends RetryingClient {
                 .orTimeout(CallTimes.ATTEMPT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private Roster.Slice requireLoaded(Roster.@Nullable Slice answer) {
+    private Slice requireLoaded(@Nullable Slice answer) {
         if (answer == null && rosters().areStored()) {
             throw new WorkersUnavailableException(rosters().whyMissing, null);
         }
         return answer == null ? NO_WORKERS : answer;
     }
 
-    /** Throws if waiting is useless, because a missing roster does not fit into the heaps. */
-    @Override
-    protected boolean isComplete(long start, Set<Integer> keys, Set<Integer> answered) {
-        if (super.isComplete(start, keys, answered)) {
+    /** Whether no stored roster is missing. Throws if a missing roster does not fit into the heaps. */
+    private boolean isComplete(long start, Set<Integer> keys, Set<Integer> answered) {
+        if (answered.size() == keys.size() || !rosters.areStored()) {
             return true;
         }
         int missing =
@@ -210,6 +305,88 @@ public class ReplicatingClient extends RetryingClient {
                 throw new WorkersUnavailableException(permit.reason() + "; " + Gate.REFUSED, null);
             }
             backOff();
+        }
+    }
+
+    // Retries
+
+    /**
+     * Sends an idempotent request, and waits for the answer. Repeats the request if members leave or do not answer, or
+     * if rosters are not loaded yet, until {@link CallTimes#TIMEOUT} has passed since the {@code nanoTime}
+     * {@code start}.
+     */
+    private <R extends @Nullable Object> R await(
+            long start, Supplier<CompletionStage<R>> request, Predicate<R> isLoaded) {
+        return await(start, request.get(), request, isLoaded);
+    }
+
+    /** The same for a request whose first attempt is already {@code sent}. */
+    private <R extends @Nullable Object> R await(
+            long start, CompletionStage<R> sent, Supplier<CompletionStage<R>> request, Predicate<R> isLoaded) {
+        CompletionStage<R> answer = sent;
+        while (true) {
+            long left = Math.max(0, CallTimes.TIMEOUT.toNanos() - (nanoTime.getAsLong() - start));
+            try {
+                R received = answer.toCompletableFuture()
+                        .get(Math.min(left, CallTimes.ATTEMPT_TIMEOUT.toNanos()), TimeUnit.NANOSECONDS);
+                if (isLoaded.test(received)) {
+                    return received;
+                }
+                pause(start, rosters.whyMissing);
+            } catch (ExecutionException e) {
+                requireRetriable(e);
+                if (left == 0) {
+                    throw timedOut(e);
+                }
+                backOff();
+            } catch (TimeoutException e) {
+                if (left <= CallTimes.ATTEMPT_TIMEOUT.toNanos()) {
+                    throw timedOut(e);
+                }
+                // a slow answer to an earlier attempt is as good
+                answer = answer.applyToEither(request.get(), Function.identity());
+                continue;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new WorkersUnavailableException("Interrupted; the request may or may not have been executed", e);
+            }
+            answer = request.get();
+        }
+    }
+
+    private static WorkersUnavailableException timedOut(Exception cause) {
+        return new WorkersUnavailableException(
+                "The cluster did not answer in time; the request may or may not have been executed", cause);
+    }
+
+    /** Waits before a retry. Throws an exception with the message {@code timedOut} if no time is left for one. */
+    private void pause(long start, String timedOut) {
+        // before await() times out with a less precise message
+        if (nanoTime.getAsLong() - start > CallTimes.TIMEOUT.toNanos() - CallTimes.ATTEMPT_TIMEOUT.toNanos()) {
+            throw new WorkersUnavailableException(timedOut, null);
+        }
+        backOff();
+    }
+
+    /** Sleeps for the short delay between two attempts. */
+    public void backOff() {
+        parkNanos.accept(RETRY_DELAY.toNanos());
+    }
+
+    /** Throws unless an operation has failed only because members come or go. */
+    public void requireRetriable(Exception e) {
+        if (e.getCause() instanceof HazelcastInstanceNotActiveException) {
+            throw Rosters.leaving(e);
+        }
+        if (e.getCause() instanceof NoDataMemberInClusterException
+                && instances.self().state() != Instance.State.ACTIVE) {
+            throw new WorkersUnavailableException(instances.gate().shortage() + "; resume or start an instance", null);
+        }
+        boolean membersLeave = e.getCause() instanceof IndeterminateOperationStateException
+                || e.getCause() instanceof LocalMemberResetException
+                || e.getCause() instanceof NoDataMemberInClusterException;
+        if (!membersLeave) {
+            throw new IllegalStateException("A command or query of a roster failed", e.getCause());
         }
     }
 }

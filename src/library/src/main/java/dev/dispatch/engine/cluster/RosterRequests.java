@@ -1,11 +1,10 @@
 package dev.dispatch.engine.cluster;
 
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.member.transport.BatchScope;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.store.ServedRosters;
+import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.member.transport.BatchScope;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.RosterId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -49,7 +48,7 @@ public final class RosterRequests {
     private static final Logger log = LoggerFactory.getLogger(RosterRequests.class);
 
     /** A command for a roster. If its answer is late, the next equal request gets that answer. */
-    public record Request<R>(RosterId roster, EntryProcessor<Integer, Roster, ? extends @Nullable R> command) {}
+    public record Request<R>(RosterId roster, EntryProcessor<Integer, WorkerRoster, ? extends @Nullable R> command) {}
 
     /**
      * What rosters have answered in time.
@@ -97,7 +96,7 @@ public final class RosterRequests {
     /** Returns the answers that have arrived and are not null. */
     public <R> Map<RosterId, R> submit(
             Collection<RosterId> ids,
-            Function<RosterId, EntryProcessor<Integer, Roster, ? extends @Nullable R>> command) {
+            Function<RosterId, EntryProcessor<Integer, WorkerRoster, ? extends @Nullable R>> command) {
         return this.<RosterId, R>ask(ids, id -> new Request<>(id, command.apply(id)))
                 .given();
     }
@@ -109,7 +108,7 @@ public final class RosterRequests {
      * @param graceMillis no roster counts as late within this time, unless an instance is lost meanwhile
      */
     public <R> Map<RosterId, CompletableFuture<@Nullable R>> submitOnce(
-            Map<RosterId, ? extends EntryProcessor<Integer, Roster, @Nullable R>> commands, long graceMillis) {
+            Map<RosterId, ? extends EntryProcessor<Integer, WorkerRoster, @Nullable R>> commands, long graceMillis) {
         Map<RosterId, CompletableFuture<@Nullable R>> answers = new LinkedHashMap<>();
         BatchScope.run(() -> commands.forEach((id, command) -> answers.put(
                 id,
@@ -127,7 +126,7 @@ public final class RosterRequests {
     }
 
     /** The rosters of this instance whose late answer to this command the loop has not collected yet. */
-    public List<RosterId> lateFor(EntryProcessor<Integer, Roster, ?> command) {
+    public List<RosterId> lateFor(EntryProcessor<Integer, WorkerRoster, ?> command) {
         return late.isEmpty()
                 ? List.of()
                 : rosters.own().stream()
@@ -136,11 +135,11 @@ public final class RosterRequests {
     }
 
     /** Drops the late answers to a command, so that the next request gets a new one. */
-    public void forgetLate(EntryProcessor<Integer, Roster, ?> command) {
+    public void forgetLate(EntryProcessor<Integer, WorkerRoster, ?> command) {
         late.keySet().removeIf(request -> request.command().equals(command));
     }
 
-    public void fireAndForget(RosterId id, EntryProcessor<Integer, Roster, ?> command) {
+    public void fireAndForget(RosterId id, EntryProcessor<Integer, WorkerRoster, ?> command) {
         var unused = rosters.submit(id, command)
                 .whenCompleteAsync(
                         (answer, failure) -> {

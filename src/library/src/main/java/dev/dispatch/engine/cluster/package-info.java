@@ -1,6 +1,5 @@
 /**
- * Reaches the rosters of an application from any instance. Begin with {@link ReplicatingClient}. The commands are in
- * {@code protocol}.
+ * Reaches the rosters from any instance. Begin with {@link ReplicatingClient}. The commands are in {@code protocol}.
  */
 @NullMarked
 package dev.dispatch.engine.cluster;

@@ -2,13 +2,13 @@ package dev.dispatch.engine.console;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.cluster.PageRequest;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
-import dev.dispatch.grid.registry.PageRequest;
-import dev.dispatch.grid.roster.WorkerName;
-import dev.dispatch.grid.roster.WorkerSearch;
-import dev.dispatch.grid.roster.WorkerSelection;
-import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.roster.WorkerName;
+import dev.dispatch.engine.model.roster.WorkerSearch;
+import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

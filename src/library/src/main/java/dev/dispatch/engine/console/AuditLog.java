@@ -1,7 +1,7 @@
 package dev.dispatch.engine.console;
 
-import dev.dispatch.grid.roster.WorkerSearch;
-import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSearch;
+import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.worker.Workers;
 import java.security.Principal;
 import java.util.List;

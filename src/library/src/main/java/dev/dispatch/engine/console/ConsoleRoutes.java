@@ -10,10 +10,10 @@ import static org.springframework.web.servlet.function.RequestPredicates.path;
 
 import dev.dispatch.engine.cluster.InstanceSurvey;
 import dev.dispatch.engine.cluster.KindPauses;
+import dev.dispatch.engine.instances.DrainRefusedException;
+import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.overview.Overview;
 import dev.dispatch.engine.store.WorkerStore;
-import dev.dispatch.grid.cluster.DrainRefusedException;
-import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import jakarta.servlet.DispatcherType;

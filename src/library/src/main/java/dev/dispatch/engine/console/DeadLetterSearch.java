@@ -1,9 +1,9 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.engine.model.value.MessageSelection;
 import dev.dispatch.engine.store.WorkerStore;
-import dev.dispatch.grid.registry.RosterClient;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.cluster.PageRequest;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.store.WorkerStore;
-import dev.dispatch.grid.registry.PageRequest;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +24,7 @@ record EndedWorkers(KindClient<?> client, Optional<WorkerStore> store) {
             Comparator.comparingLong(WorkerSnapshot::endedAt).reversed().thenComparing(WorkerSnapshot::name);
 
     /** The latest first. */
-    Roster.Slice page(PageRequest page) {
+    Slice page(PageRequest page) {
         if (store.isPresent()) {
             return store.get()
                     .reader()
@@ -34,7 +34,7 @@ record EndedWorkers(KindClient<?> client, Optional<WorkerStore> store) {
         List<WorkerSnapshot> all = inRosters(page.search())
                 .filter(ended -> names.add(ended.name()))
                 .toList();
-        return new Roster.Slice(
+        return new Slice(
                 all.size(),
                 0,
                 all.stream()

@@ -2,7 +2,7 @@ package dev.dispatch.engine.console;
 
 import static org.springframework.http.HttpStatus.NOT_FOUND;
 
-import dev.dispatch.grid.registry.PageRequest;
+import dev.dispatch.engine.cluster.PageRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

@@ -2,8 +2,8 @@ package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.model.history.FailureGroup;
-import dev.dispatch.grid.roster.WorkerSearch;
-import dev.dispatch.grid.roster.WorkerSearch.Filter.Condition;
+import dev.dispatch.engine.model.roster.WorkerSearch;
+import dev.dispatch.engine.model.roster.WorkerSearch.Filter.Condition;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;

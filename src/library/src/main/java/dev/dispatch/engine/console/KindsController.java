@@ -1,13 +1,13 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.history.Activity;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.settings.WorkerSettings;
-import dev.dispatch.grid.registry.RosterClient;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;

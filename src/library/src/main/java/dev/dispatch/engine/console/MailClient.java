@@ -1,7 +1,9 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.console.MailQueries.Latest;
 import dev.dispatch.engine.console.MailQueries.Recipient;
 import dev.dispatch.engine.console.MailQueries.Recipients;
@@ -9,11 +11,9 @@ import dev.dispatch.engine.console.MailQueries.SortKey;
 import dev.dispatch.engine.model.MailOperations;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.value.MessageSelection;
 import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.grid.registry.RosterClient;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.Collection;
 import java.util.Comparator;

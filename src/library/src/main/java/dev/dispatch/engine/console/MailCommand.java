@@ -1,6 +1,6 @@
 package dev.dispatch.engine.console;
 
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.value.MessageSelection;
@@ -10,7 +10,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /** An operator's change of messages. It answers how many it has changed, and is idempotent for each command id. */
-interface MailCommand extends WorkerCommand<Integer> {
+interface MailCommand extends RosterCommand<Integer> {
 
     record Retry(UUID command, List<Message> messages, List<NewWorker> initial, int limit, long now)
             implements MailCommand {

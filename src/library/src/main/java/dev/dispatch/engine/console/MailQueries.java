@@ -1,12 +1,11 @@
 package dev.dispatch.engine.console;
 
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.model.MailOperations;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.MessageSelection;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class MailQueries {
     private MailQueries() {}
 
-    private static MailOperations mailOf(Roster roster) {
-        return ((WorkerRoster) roster).mailOperations();
+    private static MailOperations mailOf(WorkerRoster roster) {
+        return roster.mailOperations();
     }
 
     /** A part of a mailbox, with its worker at the same moment. {@code lastSentAt} covers the whole mailbox. */
@@ -33,10 +32,10 @@ final class MailQueries {
 
     record FindMailbox(String name, int offset, int limit) implements RosterQuery<Mailbox> {
         @Override
-        public Mailbox run(Roster roster) {
+        public Mailbox run(WorkerRoster roster) {
             Collection<Envelope> all = mailOf(roster).mailbox(name);
             return new Mailbox(
-                    roster.findAsStored(name),
+                    roster.find(name),
                     all.size(),
                     all.stream().mapToLong(MessageSelection::timeOf).max().orElse(0),
                     all.stream().skip(offset).limit(limit).toList());
@@ -60,7 +59,7 @@ final class MailQueries {
     /** Counts dead letters, and lists the latest ones without their bodies. */
     record FindLatest(MessageSelection selection, int limit) implements RosterQuery<Latest> {
         @Override
-        public Latest run(Roster roster) {
+        public Latest run(WorkerRoster roster) {
             List<SortKey> all =
                     mailOf(roster).select(selection).map(SortKey::of).toList();
             return new Latest(
@@ -74,7 +73,7 @@ final class MailQueries {
     /** Searches those bodies that the roster has not left to the store, in any case. */
     record SearchBodies(MessageSelection selection, String text) implements RosterQuery<Ids> {
         @Override
-        public Ids run(Roster roster) {
+        public Ids run(WorkerRoster roster) {
             Pattern pattern = Pattern.compile(text, Pattern.LITERAL | Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
             return new Ids(mailOf(roster)
                     .select(selection)
@@ -89,7 +88,7 @@ final class MailQueries {
 
     record FindMessages(MessageSelection selection) implements RosterQuery<Messages> {
         @Override
-        public Messages run(Roster roster) {
+        public Messages run(WorkerRoster roster) {
             return new Messages(mailOf(roster).select(selection).toList());
         }
     }
@@ -100,7 +99,7 @@ final class MailQueries {
      */
     record FindRetriable(MessageSelection selection, int limit) implements RosterQuery<Latest> {
         @Override
-        public Latest run(Roster roster) {
+        public Latest run(WorkerRoster roster) {
             List<Envelope> all = mailOf(roster)
                     .select(selection)
                     .sorted(MailOperations.BY_ARRIVAL)
@@ -125,14 +124,13 @@ final class MailQueries {
 
     record FindRecipients(MessageSelection selection) implements RosterQuery<Recipients> {
         @Override
-        public Recipients run(Roster roster) {
+        public Recipients run(WorkerRoster roster) {
             return new Recipients(mailOf(roster)
                     .select(selection)
                     .collect(Collectors.toMap(Envelope::name, each -> 1, Integer::sum))
                     .entrySet()
                     .stream()
-                    .map(each ->
-                            new Recipient(each.getKey(), each.getValue(), roster.findAsStored(each.getKey()) != null))
+                    .map(each -> new Recipient(each.getKey(), each.getValue(), roster.find(each.getKey()) != null))
                     .toList());
         }
     }

@@ -1,14 +1,14 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.cluster.PageRequest;
 import dev.dispatch.engine.console.Http.PageMetadata;
 import dev.dispatch.engine.console.MessageResource.Status;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.roster.WorkerName;
+import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.value.MessageSelection;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.registry.PageRequest;
-import dev.dispatch.grid.roster.WorkerName;
-import dev.dispatch.grid.roster.WorkerSelection;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,10 +3,9 @@ package dev.dispatch.engine.console;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -77,9 +76,9 @@ record WorkerDetails(
         return new WorkerDetails(
                 summary,
                 schedule == null ? null : schedule.describe(),
-                schedule == null || worker.nextTurnAt() != Roster.NEVER
+                schedule == null || worker.nextTurnAt() != WorkerSnapshot.NEVER
                         ? null
-                        : schedule.explainNoTurn(entry.deadline(Roster.NEVER), entry.lastDueAt()),
+                        : schedule.explainNoTurn(entry.deadline(WorkerSnapshot.NEVER), entry.lastDueAt()),
                 unreadable,
                 new String(entry.state(), StandardCharsets.UTF_8),
                 revision(worker),

@@ -4,11 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.Tombstone;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -74,16 +72,17 @@ record WorkerResource(
         WorkerEntry entry = WorkerEntry.of(worker);
         WorkerEntry.Attempt attempt = worker.isAlive() ? entry.attempt() : null;
         WorkerEntry.Failure failure = entry.failure();
-        long next = worker.isAlive() ? worker.nextTurnAt() : Roster.NEVER;
-        String how =
-                worker.cause() == null ? null : worker.cause() == Tombstone.Cause.FALLEN ? "finished" : "terminated";
+        long next = worker.isAlive() ? worker.nextTurnAt() : WorkerSnapshot.NEVER;
+        String how = worker.cause() == null
+                ? null
+                : worker.cause() == WorkerSnapshot.Cause.FALLEN ? "finished" : "terminated";
         boolean hasOutcome = entry.isFailing() || entry.lastDueAt() != WorkerEntry.NO_TURN;
         return new WorkerResource(
                 worker.name(),
                 new String(entry.state(), UTF_8),
                 instance,
                 Instant.ofEpochMilli(worker.enlistedAt()),
-                next == Roster.NEVER ? null : Instant.ofEpochMilli(next),
+                next == WorkerSnapshot.NEVER ? null : Instant.ofEpochMilli(next),
                 attempt == null ? null : Instant.ofEpochMilli(attempt.since()),
                 entry.paused(),
                 entry.failedAttempts(),

@@ -1,16 +1,16 @@
 package dev.dispatch.engine.console;
 
 import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.cluster.LocatedWorker;
+import dev.dispatch.engine.cluster.PageRequest;
+import dev.dispatch.engine.cluster.SnapshotPage;
 import dev.dispatch.engine.console.Http.PageMetadata;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.WorkerName;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.WorkerStore;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.PageRequest;
-import dev.dispatch.grid.registry.SnapshotPage;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerName;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,7 +44,7 @@ record WorkersController(
                     !parameters.containsKey("sort") && !parameters.containsKey("cause"),
                     "Ended workers have no sort and no cause; the latest come first");
             Assert.isTrue(state.isEmpty(), "Only living workers can be searched by state");
-            Roster.Slice ended = new EndedWorkers(kind, store.get()).page(page);
+            Slice ended = new EndedWorkers(kind, store.get()).page(page);
             return json(
                     page, ended.workers().stream().map(WorkerResource::ofEnded).toList(), ended.matching());
         }

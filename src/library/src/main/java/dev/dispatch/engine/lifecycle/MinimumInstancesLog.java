@@ -1,7 +1,7 @@
 package dev.dispatch.engine.lifecycle;
 
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import org.slf4j.Logger;

@@ -1,11 +1,10 @@
 package dev.dispatch.engine.lifecycle;
 
 import dev.dispatch.engine.cluster.heap.HeapBudget;
+import dev.dispatch.engine.instances.Drain;
+import dev.dispatch.engine.instances.Instance;
 import dev.dispatch.engine.overview.Overview;
-import dev.dispatch.engine.store.CommitStatus;
-import dev.dispatch.grid.cluster.Drain;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.store.StoreStatus;
+import dev.dispatch.engine.store.StoreStatus;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.util.Set;
@@ -35,7 +34,7 @@ public final class OutageDrain implements Runnable {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    private final CommitStatus store;
+    private final StoreStatus store;
     private final Overview overview;
     private final HeapBudget heap;
     private final Drain drain;
@@ -46,7 +45,7 @@ public final class OutageDrain implements Runnable {
     private long replaceableSince;
 
     public OutageDrain(
-            CommitStatus store,
+            StoreStatus store,
             Overview overview,
             HeapBudget heap,
             Drain drain,

@@ -2,10 +2,15 @@ package dev.dispatch.engine.lifecycle;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.member.CompactType;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.roster.OutboxReceipt;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.Sender;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.LoadCause;
@@ -21,12 +26,6 @@ import dev.dispatch.engine.store.outbox.ApplyOutbox;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.turn.InlineTurn;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.grid.member.CompactType;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.Placement;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.worker.Worker;
 import java.time.InstantSource;
 import java.util.AbstractMap;
@@ -54,7 +53,7 @@ public final class Rehearsal {
     private final HazelcastInstance member;
     private final InstantSource clock;
     private final UUID process = UUID.randomUUID();
-    private final Map.Entry<Integer, Roster> entry;
+    private final Map.Entry<Integer, WorkerRoster> entry;
     private long nextToken = 1;
 
     public Rehearsal(HazelcastInstance member, InstantSource clock) {
@@ -103,7 +102,7 @@ public final class Rehearsal {
 
     private Exchange.Answer exchange(List<TurnResult> results) {
         Exchange.Request oneTurn = Exchange.Request.of(Set.of(process), 1, Option.AWAITS_COMMANDS);
-        Placement here = new Placement(process, "", clock.instant());
+        Sender here = new Sender(process, clock.instant());
         Exchange exchange =
                 new Exchange(here, process, "", oneTurn, nextToken, TurnResults.of(results), new long[0], EPOCH);
         nextToken += oneTurn.limit() + 1;
@@ -123,7 +122,7 @@ public final class Rehearsal {
     }
 
     /** Serializes the command and its answer, as between two instances. */
-    private <R> R submit(EntryProcessor<Integer, Roster, ? extends @Nullable R> command) {
+    private <R> R submit(EntryProcessor<Integer, WorkerRoster, ? extends @Nullable R> command) {
         return copy(Objects.requireNonNull(copy(command).process(entry)));
     }
 

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.lifecycle;
 
-import dev.dispatch.grid.settings.ProcessShutdown;
+import dev.dispatch.settings.ProcessShutdown;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package dev.dispatch.engine.lifecycle;
 
 import dev.dispatch.engine.beans.WorkerEventPublisher;
 import dev.dispatch.engine.model.value.RosterEvents;
+import dev.dispatch.engine.time.Daemons;
 import dev.dispatch.engine.turn.observation.RosterEventListener;
-import dev.dispatch.grid.time.Daemons;
 import dev.dispatch.worker.InstanceChangedEvent;
 import dev.dispatch.worker.Workers;
 import java.util.concurrent.LinkedBlockingQueue;

@@ -1,13 +1,12 @@
 package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.WorkerLifecycle.Event;
+import dev.dispatch.engine.model.roster.NameIndex;
+import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
-import dev.dispatch.grid.roster.NameIndex;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSelection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +50,7 @@ public final class CommandHandler {
     /** When an update and a turn compete for a worker, one gives way to the other for this time. */
     private static final long YIELD_MILLIS = 1_000;
 
-    private final Roster roster;
+    private final Population population;
     private final EntryColumns workers;
     private final WorkerLifecycle lifecycle;
     private final ChangeTracker changes;
@@ -62,7 +61,7 @@ public final class CommandHandler {
     private final TurnLoopNotifier turnLoop;
 
     CommandHandler(
-            Roster roster,
+            Population population,
             EntryColumns workers,
             WorkerLifecycle lifecycle,
             ChangeTracker changes,
@@ -71,7 +70,7 @@ public final class CommandHandler {
             RosterMail mail,
             RosterStatistics statistics,
             TurnLoopNotifier turnLoop) {
-        this.roster = roster;
+        this.population = population;
         this.workers = workers;
         this.lifecycle = lifecycle;
         this.changes = changes;
@@ -99,7 +98,7 @@ public final class CommandHandler {
         Map<String, NewWorker> byName = new LinkedHashMap<>();
         batch.forEach(worker -> byName.putIfAbsent(worker.name(), worker));
         deferWakeUp(now);
-        int enlisted = roster.enlistAbsent(
+        int enlisted = population.enlistAbsent(
                 command,
                 byName.keySet(),
                 now,
@@ -148,7 +147,7 @@ public final class CommandHandler {
 
     /** Answers an update that is a duplicate or has a conflict. Returns null if the update can be made. */
     private @Nullable UpdateResult checkUpdate(UUID command, String name, long enlistedAt, long revision, long now) {
-        Integer earlierAnswer = roster.processedCommands().answerTo(command);
+        Integer earlierAnswer = population.processed.answerTo(command);
         if (earlierAnswer != null) {
             return UpdateResult.values()[earlierAnswer];
         }
@@ -196,12 +195,12 @@ public final class CommandHandler {
 
     /** Runs, pauses or resumes the selected workers, and returns their number. Idempotent for each command id. */
     public int control(UUID command, WorkerSelection selection, Control action, long now) {
-        Integer earlierAnswer = roster.processedCommands().answerTo(command);
+        Integer earlierAnswer = population.processed.answerTo(command);
         if (earlierAnswer != null) {
             return earlierAnswer;
         }
         int changed = 0;
-        for (int slot : selection.slots(workers)) {
+        for (int slot : workers.slots(selection)) {
             WorkerEntry entry = workers.entry(slot);
             if (action == Control.RUN && !Event.RUN_NOW.isAllowedFor(entry)) {
                 continue;
@@ -222,7 +221,7 @@ public final class CommandHandler {
             }
             changed++;
         }
-        return roster.processedCommands().record(command, changed);
+        return population.processed.record(command, changed);
     }
 
     /**
@@ -268,7 +267,7 @@ public final class CommandHandler {
     }
 
     private UpdateResult remember(UUID command, UpdateResult answer) {
-        roster.processedCommands().record(command, answer.ordinal());
+        population.processed.record(command, answer.ordinal());
         return answer;
     }
 

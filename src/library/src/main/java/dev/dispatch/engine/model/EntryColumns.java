@@ -9,30 +9,45 @@ import dev.dispatch.engine.model.memory.DeadlineIndex;
 import dev.dispatch.engine.model.memory.EntryCounts;
 import dev.dispatch.engine.model.memory.PackedEntries;
 import dev.dispatch.engine.model.memory.TextPattern;
+import dev.dispatch.engine.model.roster.NameIndex;
+import dev.dispatch.engine.model.roster.RosterSnapshot;
+import dev.dispatch.engine.model.roster.StateField;
+import dev.dispatch.engine.model.roster.WorkerOrder;
+import dev.dispatch.engine.model.roster.WorkerSearch;
+import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Cutoff;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.StateField;
-import dev.dispatch.grid.roster.WorkerColumns;
-import dev.dispatch.grid.roster.WorkerSearch;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The workers of a {@link WorkerRoster} in memory, with indexes of their deadlines and of the running ones. The columns
- * are arrays, not those of the database. {@link WorkerEntry} says how to add a field.
+ * are arrays, not those of the database. A worker's index in these arrays is its <em>slot</em>. Slots have no gaps, so
+ * a removal changes the slot of another worker. {@link WorkerEntry} says how to add a field.
  */
-final class EntryColumns extends WorkerColumns {
+final class EntryColumns {
+    private static final int MIN_LENGTH = 8;
+
     /** Up to this size, a roster keeps detailed histories. Its kind then has some 10,000 workers. */
     private static final int MAX_DETAILED = 200;
 
     private static final int MAX_EARLIER_LINES = 2_000;
+
+    String[] name = new String[0];
+    int[] turns = {};
+    long[] nextTurnAt = {};
+    long[] enlistedAt = {};
 
     final DeadlineIndex deadlines = new DeadlineIndex(this::dueAt);
 
@@ -51,11 +66,139 @@ final class EntryColumns extends WorkerColumns {
     private final PackedEntries entries = new PackedEntries();
     private final BitSet running = new BitSet();
     private final TurnLoopNotifier turnLoop;
+    private final NameIndex index = new NameIndex();
+    private int size;
+    private long nameLengths;
 
     EntryColumns(TurnLoopNotifier turnLoop) {
-        super(WorkerEntry.SORT_KEYS);
+
         this.turnLoop = turnLoop;
     }
+
+    // Slots
+
+    int size() {
+        return size;
+    }
+
+    /** The length of all names together. */
+    long nameLengths() {
+        return nameLengths;
+    }
+
+    /** The slot of a worker, or {@link NameIndex#ABSENT}. */
+    int find(String worker) {
+        return index.find(worker, name);
+    }
+
+    /** A copy of all names. */
+    List<String> names() {
+        return Arrays.asList(Arrays.copyOf(name, size));
+    }
+
+    @Nullable
+    WorkerSnapshot snapshotOf(String worker) {
+        int slot = find(worker);
+        return slot == NameIndex.ABSENT ? null : asStored(slot);
+    }
+
+    /** Adds a worker whose name is not present yet. */
+    void add(WorkerSnapshot worker) {
+        int slot = add(worker.name(), worker.enlistedAt());
+        turns[slot] = worker.turns();
+        nextTurnAt[slot] = worker.nextTurnAt();
+        set(slot, WorkerEntry.of(worker));
+    }
+
+    private int add(String worker, long enlisted) {
+        if (size == name.length) {
+            resize(size + Math.max(MIN_LENGTH, size >> 3));
+        }
+        name[size] = worker;
+        nameLengths += worker.length();
+        enlistedAt[size] = enlisted;
+
+        index.add(size, name);
+        return size++;
+    }
+
+    /** Adds a worker of another replica whose name is not present yet. */
+    void add(EntryColumns from, int fromSlot) {
+        copy(from, fromSlot, add(from.name[fromSlot], from.enlistedAt[fromSlot]));
+    }
+
+    /** The worker of a slot. */
+    WorkerSnapshot asStored(int slot) {
+        return new WorkerSnapshot(name[slot], entry(slot), enlistedAt[slot], turns[slot], nextTurnAt[slot], 0, null);
+    }
+
+    /** Removes a worker and moves the last one into its slot. */
+    void remove(int slot) {
+        index.remove(slot, name);
+        nameLengths -= name[slot].length();
+        int last = size - 1;
+        if (slot != last) {
+            index.move(last, slot, name);
+            name[slot] = name[last];
+            copy(this, last, slot);
+        }
+        size = last;
+        name[last] = null;
+        entries.clear(last);
+        running.clear(last);
+        deferred.clear(last);
+        deadlines.update(last);
+        if (name.length > MIN_LENGTH && size < name.length / 4) {
+            resize(size + Math.max(MIN_LENGTH, size >> 3));
+        }
+    }
+
+    /** Copies everything except the name. */
+    private void copy(EntryColumns from, int fromSlot, int slot) {
+        turns[slot] = from.turns[fromSlot];
+        nextTurnAt[slot] = from.nextTurnAt[fromSlot];
+        enlistedAt[slot] = from.enlistedAt[fromSlot];
+        set(slot, from.entry(fromSlot));
+        deferred.set(slot, from.deferred.get(fromSlot));
+    }
+
+    /** Keeps the later of two replicas of a worker, or of two workers of the same name. */
+    void merge(int slot, EntryColumns other, int otherSlot) {
+        boolean isSame = enlistedAt[slot] == other.enlistedAt[otherSlot];
+        int most = Math.max(turns[slot], other.turns[otherSlot]);
+        if (isSame ? isBehind(slot, other, otherSlot) : enlistedAt[slot] < other.enlistedAt[otherSlot]) {
+            copy(other, otherSlot, slot);
+        }
+        if (isSame) {
+            turns[slot] = most; // the id of a turn that either side has completed never returns
+        }
+    }
+
+    private void resize(int capacity) {
+        name = Arrays.copyOf(name, capacity);
+        turns = Arrays.copyOf(turns, capacity);
+        nextTurnAt = Arrays.copyOf(nextTurnAt, capacity);
+        enlistedAt = Arrays.copyOf(enlistedAt, capacity);
+        entries.resize(capacity);
+        deadlines.rebuild(capacity);
+    }
+
+    void load(RosterSnapshot snapshot) {
+        name = snapshot.names();
+        turns = snapshot.turns();
+        nextTurnAt = snapshot.nextTurnAt();
+        enlistedAt = snapshot.enlistedAt();
+
+        size = name.length;
+
+        for (int slot = 0; slot < size; slot++) {
+
+            index.add(slot, name);
+            nameLengths += name[slot].length();
+        }
+    }
+
+    // Entries and deadlines
 
     WorkerEntry entry(int slot) {
         return entries.get(slot);
@@ -121,15 +264,45 @@ final class EntryColumns extends WorkerColumns {
         return earlierLines() < MAX_EARLIER_LINES ? History.Detail.FAILURES : History.Detail.MINIMAL;
     }
 
-    /** All sort keys of a packed worker are zero. */
-    @Override
-    protected IntToLongFunction sortValues(String key) {
-        IntToLongFunction ofEntry = super.sortValues(key);
-        return slot -> entryIfUnpacked(slot) == null ? 0 : ofEntry.applyAsLong(slot);
+    /** The key of each slot in an order. It ignores the instance, which is the same for all workers of a roster. */
+    IntToLongFunction ranks(WorkerOrder order) {
+        return switch (order.field()) {
+            case WorkerOrder.TURNS -> slot -> turns[slot];
+            case WorkerOrder.NEXT_TURN -> slot -> nextTurnAt[slot];
+            case WorkerOrder.ENLISTED -> slot -> enlistedAt[slot];
+            // All other keys of a packed worker are zero
+            default ->
+                slot -> {
+                    WorkerEntry entry = entryIfUnpacked(slot);
+                    return entry == null ? 0 : WorkerEntry.SORT_KEYS.number(order.field(), entry);
+                };
+        };
     }
 
-    @Override
-    protected IntPredicate matcher(WorkerSearch.Filter filter) {
+    /**
+     * The selected slots, highest first: removing a slot moves the last worker into it, and that worker is not
+     * selected.
+     */
+    List<Integer> slots(WorkerSelection selection) {
+        Predicate<String> selected = selection.selectsName();
+        WorkerSearch.Filter filter = selection.filter();
+        IntStream slots = selection.search() == null
+                ? selection.names().stream().mapToInt(this::find).filter(slot -> slot != NameIndex.ABSENT)
+                : IntStream.range(0, size).filter(slot -> selected.test(name[slot]));
+        return slots.filter(slot -> enlistedAt[slot] <= selection.enlistedUntil())
+                .filter(filter == null ? slot -> true : matcher(filter))
+                .boxed()
+                .sorted(Comparator.reverseOrder())
+                .toList();
+    }
+
+    IntPredicate matcher(WorkerSearch query) {
+        IntPredicate byName = slot -> query.matches(name[slot]);
+        WorkerSearch.Filter filter = query.filter();
+        return filter == null ? byName : byName.and(matcher(filter));
+    }
+
+    private IntPredicate matcher(WorkerSearch.Filter filter) {
         IntPredicate matcher = slot -> enlistedAt[slot] < filter.enlistedBefore() && isInCondition(slot, filter);
         if (!filter.state().isEmpty()) {
             TextPattern text = new TextPattern(filter.state());
@@ -150,7 +323,7 @@ final class EntryColumns extends WorkerColumns {
             case PAUSED -> entry != null && entry.paused();
             case GAVE_UP -> entry != null && entry.hasGivenUp();
             case HAS_MESSAGES -> firstMessage(slot) != null;
-            case UNSCHEDULED -> nextTurnAt[slot] == Roster.NEVER;
+            case UNSCHEDULED -> nextTurnAt[slot] == WorkerSnapshot.NEVER;
             case FAILING ->
                 entry != null
                         && entry.failure() != null
@@ -172,10 +345,13 @@ final class EntryColumns extends WorkerColumns {
         return Math.max(dueAt(slot), entries.version(slot));
     }
 
-    /** When the next attempt may begin; {@link Roster#NEVER} for a running or paused worker, and for an unused slot. */
+    /**
+     * When the next attempt may begin; {@link WorkerSnapshot#NEVER} for a running or paused worker, and for an unused
+     * slot.
+     */
     long dueAt(int slot) {
         if (slot >= size()) {
-            return Roster.NEVER;
+            return WorkerSnapshot.NEVER;
         }
         WorkerEntry entry = entryIfUnpacked(slot);
         if (entry == null) {
@@ -184,7 +360,7 @@ final class EntryColumns extends WorkerColumns {
         // Only then does WorkerLifecycle let an attempt begin
         return (entry.attempt() == null && !entry.paused())
                 ? Math.max(turnOrMessageAt(slot), entry.heldUntil())
-                : Roster.NEVER;
+                : WorkerSnapshot.NEVER;
     }
 
     /**
@@ -198,7 +374,7 @@ final class EntryColumns extends WorkerColumns {
     /** When the scheduled turn of a worker with this first message is due. */
     long scheduledAt(int slot, Envelope message) {
         if (message.status() == Envelope.Status.CREATING) {
-            return Roster.NEVER;
+            return WorkerSnapshot.NEVER;
         }
         // A punctual message must not lose against a cutoff because only another version can read it
         boolean holdsTurn = message.isPostponed()
@@ -242,7 +418,7 @@ final class EntryColumns extends WorkerColumns {
         return IntStream.range(0, size()).mapToObj(this::entry).toArray(WorkerEntry[]::new);
     }
 
-    /** Must be called after the columns of the superclass are restored. */
+    /** Must be called after {@link #load}. */
     void restore(WorkerRosterSnapshot snapshot) {
         entries.resize(size());
         for (int slot = 0; slot < size(); slot++) {
@@ -255,39 +431,9 @@ final class EntryColumns extends WorkerColumns {
         }
     }
 
-    @Override
-    protected Record state(int slot) {
-        return entry(slot);
-    }
-
-    @Override
-    protected void setState(int slot, Record state) {
-        set(slot, (WorkerEntry) state);
-    }
-
-    @Override
-    protected void copyState(WorkerColumns from, int fromSlot, int slot) {
-        set(slot, ((EntryColumns) from).entry(fromSlot));
-        deferred.set(slot, ((EntryColumns) from).deferred.get(fromSlot));
-    }
-
-    @Override
-    protected void resizeStates(int capacity) {
-        entries.resize(capacity);
-        deadlines.rebuild(capacity);
-    }
-
-    @Override
-    protected void clearState(int slot) {
-        entries.clear(slot);
-        running.clear(slot);
-        deferred.clear(slot);
-        deadlines.update(slot);
-    }
-
-    @Override
-    protected boolean isBehind(int slot, WorkerColumns other, int otherSlot) {
-        int order = WorkerEntry.MERGE_ORDER.compare(entry(slot), ((EntryColumns) other).entry(otherSlot));
+    /** Whether another replica has a later state of the same worker. */
+    private boolean isBehind(int slot, EntryColumns other, int otherSlot) {
+        int order = WorkerEntry.MERGE_ORDER.compare(entry(slot), other.entry(otherSlot));
         return order == 0 ? nextTurnAt[slot] > other.nextTurnAt[otherSlot] : order < 0;
     }
 }

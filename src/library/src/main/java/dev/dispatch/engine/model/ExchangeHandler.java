@@ -3,6 +3,8 @@ package dev.dispatch.engine.model;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.memory.DeadlineIndex;
 import dev.dispatch.engine.model.memory.UnsavedMail;
+import dev.dispatch.engine.model.roster.NameIndex;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Cutoff;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Answer;
@@ -10,9 +12,6 @@ import dev.dispatch.engine.model.value.Exchange.Request;
 import dev.dispatch.engine.model.value.Exchange.Watcher;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.NameIndex;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -51,7 +50,7 @@ final class ExchangeHandler {
     /** The most messages that one attempt handles. */
     private static final int MAX_PIPELINE = 128;
 
-    private final Roster roster;
+    private final Population population;
     private final EntryColumns workers;
     private final WorkerLifecycle lifecycle;
     private final ChangeTracker changes;
@@ -80,7 +79,7 @@ final class ExchangeHandler {
     private long lastHandOutAt;
 
     ExchangeHandler(
-            Roster roster,
+            Population population,
             EntryColumns workers,
             WorkerLifecycle lifecycle,
             ChangeTracker changes,
@@ -90,7 +89,7 @@ final class ExchangeHandler {
             RosterClock clock,
             RosterStatistics statistics,
             TurnLoopNotifier turnLoop) {
-        this.roster = roster;
+        this.population = population;
         this.workers = workers;
         this.lifecycle = lifecycle;
         this.changes = changes;
@@ -121,9 +120,9 @@ final class ExchangeHandler {
         if (attempts.isMerged()) {
             clock.rewindAfterMerge(exchange.now());
         }
-        roster.expire(exchange.now());
-        UUID member = exchange.here().centerId();
-        boolean wasWatched = roster.isServedBy(member);
+        population.expire(exchange.now());
+        UUID member = exchange.here().member();
+        boolean wasWatched = isServedBy(member);
         if (!member.equals(homeMember)) {
             turnLoop.announceReplacement();
             homeMember = member;
@@ -155,12 +154,14 @@ final class ExchangeHandler {
         if (!changes.isComparedIn(exchange.epoch())) {
             // This replica may be stale, so all turns wait until it is compared with the store
             long recheckAt = Math.max(deadlines.earliest(), now + TurnLoopNotifier.SAVE_RECHECK_MILLIS);
-            return Answer.withoutTurns(revoked, recheckAt, Roster.NEVER);
+            return Answer.withoutTurns(revoked, recheckAt, WorkerSnapshot.NEVER);
         }
         if (request.onlyCalled() && workers.calledNames().isEmpty()) {
             // No deadline is needed, because the next message asks for an exchange
-            long dueSince = deadlines.earliest() == Roster.NEVER ? Roster.NEVER : workers.dueSince(deadlines.first());
-            return Answer.withoutTurns(revoked, Roster.NEVER, dueSince);
+            long dueSince = deadlines.earliest() == WorkerSnapshot.NEVER
+                    ? WorkerSnapshot.NEVER
+                    : workers.dueSince(deadlines.first());
+            return Answer.withoutTurns(revoked, WorkerSnapshot.NEVER, dueSince);
         }
         blockedByCommands = new HashSet<>();
         lastHandOutAt = now;
@@ -178,7 +179,7 @@ final class ExchangeHandler {
         private final long now;
         private final List<WorkerSnapshot> due = new ArrayList<>();
         private final Map<String, List<Envelope>> pipelines = new HashMap<>();
-        private long waitingSince = Roster.NEVER;
+        private long waitingSince = WorkerSnapshot.NEVER;
         private long recordedAt;
         private int suspects;
         private boolean awaitsSave;
@@ -195,7 +196,7 @@ final class ExchangeHandler {
                 beginCalled();
             }
             long nextTurnAt = beginOldest(request.skipsBacklog() ? 0 : request.limit());
-            long nextCallAt = Roster.NEVER;
+            long nextCallAt = WorkerSnapshot.NEVER;
             for (String name : workers.calledNames()) {
                 nextCallAt = Math.min(nextCallAt, callAt(workers.find(name)));
             }
@@ -216,7 +217,7 @@ final class ExchangeHandler {
         /** Begins attempts by their deadlines, and returns when the next one is due. */
         private long beginOldest(int limit) {
             DeadlineIndex deadlines = workers.deadlines;
-            long recheckAt = Roster.NEVER;
+            long recheckAt = WorkerSnapshot.NEVER;
             int unsaved = 0;
             while (deadlines.earliest() <= now && unsaved < MAX_UNSAVED_SKIPPED) {
                 int slot = deadlines.first();
@@ -271,9 +272,9 @@ final class ExchangeHandler {
         /** When a called worker can skip the backlog. A suspect never does, because suspects run one at a time. */
         private long callAt(int slot) {
             if (slot == NameIndex.ABSENT
-                    || workers.dueAt(slot) == Roster.NEVER
+                    || workers.dueAt(slot) == WorkerSnapshot.NEVER
                     || workers.entry(slot).isSuspect()) {
-                return Roster.NEVER;
+                return WorkerSnapshot.NEVER;
             }
             String name = workers.name[slot];
             long messageAt = Objects.requireNonNull(workers.firstMessage(slot)).dueAt();
@@ -371,6 +372,10 @@ final class ExchangeHandler {
     }
 
     // Replicas and merges
+
+    boolean isServedBy(UUID member) {
+        return member.equals(homeMember()) && turnLoop.hasWatcher();
+    }
 
     UUID homeMember() {
         return homeMember;

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.roster.NameIndex;
+import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.value.Cutoff;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.NameIndex;
-import dev.dispatch.grid.roster.OutboxReceipt;
 import java.util.function.BooleanSupplier;
 
 /** Applies each row of the outbox to a roster once, and keeps a worker's next turn from overtaking its waiting rows. */

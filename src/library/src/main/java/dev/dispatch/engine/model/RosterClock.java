@@ -1,8 +1,8 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.engine.model.roster.ProcessedCommands;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.ProcessedCommands;
 import java.util.function.Supplier;
 
 /**

@@ -11,6 +11,8 @@ import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.mailbox.UsedKeys;
 import dev.dispatch.engine.model.memory.UnsavedMail;
+import dev.dispatch.engine.model.roster.NameIndex;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.storeless.FollowUps;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.MailSnapshot;
@@ -19,9 +21,6 @@ import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.NameIndex;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -72,7 +71,7 @@ public final class RosterMail {
     /** The estimated heap for an unsaved change, without the content of a follow-up. */
     private static final long CHANGE_BYTES = 300;
 
-    private final Roster roster;
+    private final Population population;
     private final EntryColumns workers;
     private final Mailboxes mailboxes;
     private final WorkerLifecycle lifecycle;
@@ -96,13 +95,13 @@ public final class RosterMail {
     private final FollowUps followUps = new FollowUps();
 
     RosterMail(
-            Roster roster,
+            Population population,
             EntryColumns workers,
             WorkerLifecycle lifecycle,
             ChangeTracker changes,
             RosterStatistics statistics,
             TurnLoopNotifier turnLoop) {
-        this.roster = roster;
+        this.population = population;
         this.workers = workers;
         this.mailboxes = workers.mailboxes;
         this.lifecycle = lifecycle;
@@ -177,7 +176,7 @@ public final class RosterMail {
     }
 
     private boolean create(NewWorker worker, long now) {
-        return roster.enlistIfAbsent(
+        return population.enlistIfAbsent(
                 worker.name(), now, (name, enlistedAt) -> lifecycle.enlist(worker, enlistedAt, now));
     }
 
@@ -617,7 +616,7 @@ public final class RosterMail {
 
     long nextCleanupAt() {
         long expiry = Math.min(keys.nextExpiry(), replies.nextExpiry());
-        return expiry == Roster.NEVER ? expiry : expiry + CLEANUP_DELAY_MILLIS;
+        return expiry == WorkerSnapshot.NEVER ? expiry : expiry + CLEANUP_DELAY_MILLIS;
     }
 
     /** Follows a step of the {@link RosterClock}. Only the retry of a failed message can be due later than now. */
@@ -625,7 +624,7 @@ public final class RosterMail {
         replies.shift(millis);
         for (String name : mailboxes.names()) {
             mailboxes.reschedule(
-                    name, each -> Math.min(each.dueAt() + millis, each.attempts() == 0 ? now : Roster.NEVER));
+                    name, each -> Math.min(each.dueAt() + millis, each.attempts() == 0 ? now : WorkerSnapshot.NEVER));
             refresh(name);
         }
     }

@@ -1,6 +1,8 @@
 package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.roster.NameIndex;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request;
 import dev.dispatch.engine.model.value.LoadCause;
@@ -8,8 +10,6 @@ import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
-import dev.dispatch.grid.roster.NameIndex;
-import dev.dispatch.grid.roster.Roster;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -244,15 +244,17 @@ final class RunningAttempts {
         }
     }
 
-    /** The earliest deadline of an attempt that a merge may have revived; {@link Roster#NEVER} if there is none. */
+    /**
+     * The earliest deadline of an attempt that a merge may have revived; {@link WorkerSnapshot#NEVER} if there is none.
+     */
     long earliestRevived() {
         return isMerged
                 ? Arrays.stream(workers.running())
                         .mapToLong(slot -> Math.min(
                                 workers.nextTurnAt[slot],
                                 workers.entry(slot).runningAttempt().since()))
-                        .reduce(Roster.NEVER, Math::min)
-                : Roster.NEVER;
+                        .reduce(WorkerSnapshot.NEVER, Math::min)
+                : WorkerSnapshot.NEVER;
     }
 
     void merge(RunningAttempts side) {

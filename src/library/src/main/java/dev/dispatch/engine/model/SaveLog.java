@@ -7,6 +7,8 @@ import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.memory.UnsavedMail;
+import dev.dispatch.engine.model.roster.OutboxReceipt;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.Mark;
@@ -14,9 +16,6 @@ import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -250,7 +249,8 @@ public final class SaveLog {
 
     /** Collects what the next save writes, and whom it acknowledges. Returns null if the store needs nothing. */
     @Nullable
-    RosterCheckpoint checkpoint(Roster roster, Mailboxes mailboxes) {
+    RosterCheckpoint checkpoint(EntryColumns workers) {
+        Mailboxes mailboxes = workers.mailboxes;
         if (!needsSave()) {
             return null;
         }
@@ -271,7 +271,7 @@ public final class SaveLog {
         return new RosterCheckpoint(
                 stored,
                 mark,
-                rows(roster),
+                rows(workers),
                 isFull(),
                 skipped,
                 receipts.keySet().stream()
@@ -300,21 +300,21 @@ public final class SaveLog {
      * The rows that a save writes: those of the queued workers and, in a full save, of all living ones that are not
      * rejected.
      */
-    private List<WorkerSnapshot> rows(Roster roster) {
+    private List<WorkerSnapshot> rows(EntryColumns workers) {
         Stream<String> names = isFull()
-                ? Stream.concat(roster.names().stream(), queued.keySet().stream())
+                ? Stream.concat(workers.names().stream(), queued.keySet().stream())
                         .distinct()
                 : queued.keySet().stream();
         return names.filter(name -> !rejected.containsKey(name))
-                .map(name -> row(name, roster))
+                .map(name -> row(name, workers))
                 .filter(Objects::nonNull)
                 .toList();
     }
 
     /** The queued end of a worker, or else its present state; null if there is neither. */
-    private @Nullable WorkerSnapshot row(String name, Roster roster) {
+    private @Nullable WorkerSnapshot row(String name, EntryColumns workers) {
         WorkerSnapshot ended = unsavedEnd(name);
-        return ended != null ? ended : roster.findAsStored(name);
+        return ended != null ? ended : workers.snapshotOf(name);
     }
 
     // Step 3: the comparison with the store
@@ -475,10 +475,10 @@ public final class SaveLog {
     }
 
     /** Queues the workers again that have been rejected for longest, because somebody may have repaired the store. */
-    public void retryRejected(Roster roster) {
+    void retryRejected(EntryColumns workers) {
         for (Change change : rejected.values().stream().limit(MAX_RETRIED).toList()) {
             queue(change.name(), change.ended(), false);
-            if (row(change.name(), roster) == null) {
+            if (row(change.name(), workers) == null) {
                 requireFullSave(); // the store has refused to end a row that only it has
             }
         }

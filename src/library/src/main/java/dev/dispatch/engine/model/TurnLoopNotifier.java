@@ -2,11 +2,11 @@ package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange.Watcher;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
-import dev.dispatch.grid.roster.Roster;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,10 @@ final class TurnLoopNotifier {
     /** The earliest deadline that was announced since the last exchange. */
     private long announced;
 
-    /** The deadline in the answer to the last exchange; {@link Roster#NEVER} if a deadline was deferred since then. */
+    /**
+     * The deadline in the answer to the last exchange; {@link WorkerSnapshot#NEVER} if a deadline was deferred since
+     * then.
+     */
     private long known;
 
     private long notBefore = Long.MIN_VALUE;
@@ -50,7 +53,7 @@ final class TurnLoopNotifier {
 
     void attach(@Nullable Watcher watcher, long knownDeadline) {
         this.watcher = watcher;
-        announced = Roster.NEVER;
+        announced = WorkerSnapshot.NEVER;
         known = knownDeadline;
         hasAskedForExchange = false;
         answered = null;
@@ -95,7 +98,7 @@ final class TurnLoopNotifier {
     /** Announces this time instead of any earlier deadline, until {@link #stopDeferring}. */
     void deferUntil(long time) {
         notBefore = time;
-        known = Roster.NEVER;
+        known = WorkerSnapshot.NEVER;
     }
 
     void stopDeferring() {

@@ -9,6 +9,7 @@ import static dev.dispatch.engine.model.WorkerLifecycle.Phase.WAITING;
 
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Mark;
@@ -19,9 +20,6 @@ import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.value.WorkerEntry.Failure;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.Tombstone;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Objects;
@@ -174,15 +172,15 @@ final class WorkerLifecycle {
     /** A suspect waits for this time, so that the instances that it may have crashed can restart. */
     private static final long RESTART_MILLIS = 10_000;
 
-    private final Roster roster;
+    private final Population population;
     private final EntryColumns workers;
     private final ChangeTracker changes;
 
     /** Whether the owner's last exchange said that it may be on the smaller side of a network split. */
     private boolean isInMinority;
 
-    WorkerLifecycle(Roster roster, EntryColumns workers, ChangeTracker changes) {
-        this.roster = roster;
+    WorkerLifecycle(Population population, EntryColumns workers, ChangeTracker changes) {
+        this.population = population;
         this.workers = workers;
         this.changes = changes;
     }
@@ -270,9 +268,9 @@ final class WorkerLifecycle {
      */
     void finish(int slot, WorkerEntry entry, TurnResult result, long now) {
         Event.FINISH.check(entry, ENDED);
-        commitTurn(slot, entry, result, Roster.NEVER, now);
+        commitTurn(slot, entry, result, WorkerSnapshot.NEVER, now);
         changes.saveLater(slot);
-        remove(slot, Tombstone.Cause.FALLEN, now); // the cause of each end by the worker itself
+        remove(slot, WorkerSnapshot.Cause.FALLEN, now); // the cause of each end by the worker itself
     }
 
     private void commitTurn(int slot, WorkerEntry entry, TurnResult result, long dueAt, long now) {
@@ -540,7 +538,7 @@ final class WorkerLifecycle {
     void terminate(int slot, WorkerEntry entry, long now) {
         Event.TERMINATE.check(entry, ENDED);
         workers.traces.remove(workers.name[slot]);
-        remove(slot, Tombstone.Cause.TERMINATED, now);
+        remove(slot, WorkerSnapshot.Cause.TERMINATED, now);
     }
 
     // Changes that the engine makes by itself
@@ -611,8 +609,8 @@ final class WorkerLifecycle {
     }
 
     /** Replaces a worker by a tombstone. The roster queues the end for the next save. */
-    private void remove(int slot, Tombstone.Cause cause, long now) {
-        roster.end(slot, cause, Math.max(now, workers.enlistedAt[slot]));
+    private void remove(int slot, WorkerSnapshot.Cause cause, long now) {
+        population.end(slot, cause, Math.max(now, workers.enlistedAt[slot]));
     }
 
     boolean isInMinority() {

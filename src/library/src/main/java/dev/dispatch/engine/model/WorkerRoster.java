@@ -2,7 +2,14 @@ package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.mailbox.MailCount;
-import dev.dispatch.engine.model.memory.HashedTombstoneTable;
+import dev.dispatch.engine.model.roster.PackedTable;
+import dev.dispatch.engine.model.roster.ProcessedCommands;
+import dev.dispatch.engine.model.roster.RosterSnapshot;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.WorkerLookupResult;
+import dev.dispatch.engine.model.roster.WorkerSearch;
+import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.storeless.MailMerge;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Answer;
@@ -13,17 +20,13 @@ import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.RosterSnapshot;
-import dev.dispatch.grid.roster.Tombstone;
-import dev.dispatch.grid.roster.Tombstones;
-import dev.dispatch.grid.roster.WorkerSelection;
-import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  * The workers of one kind in one partition. A roster is one entry of a Hazelcast map. The partition's owner changes it,
  * and the backups replay each change. It hands out each turn to one instance, and commits the result. At most one
  * attempt runs for a name at a time, even if the worker is terminated and enlisted again.
+ *
+ * <p>Each change is a deterministic function of the roster and the arguments, so replicas that replay the same changes
+ * are equal. The <em>home</em> of a roster is the member that takes its turns. The owner of the partition becomes the
+ * home when it first asks for due turns. Not thread-safe.
  *
  * <p>Three kinds of requests reach a roster, all on its partition thread:
  *
@@ -45,14 +52,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The handlers change a worker only through {@link WorkerLifecycle}, so read that class next. This class builds the
  * parts, and copies their state for a new replica. A part that has replicated state must appear in {@link #extras} and
- * {@link #of}, and usually in {@link #mergedWith}.
+ * {@link #of}, and usually in {@link #merge}.
  */
-public final class WorkerRoster extends Roster {
+public final class WorkerRoster {
 
     private final TurnLoopNotifier turnLoop;
     private final EntryColumns workers;
     private final ChangeTracker changes;
     private final RosterStatistics statistics;
+    private final Population population;
     private final WorkerLifecycle lifecycle;
     private final RosterMail mail;
     private final RunningAttempts attempts;
@@ -60,7 +68,6 @@ public final class WorkerRoster extends Roster {
     private final ExchangeHandler exchanges;
     private final CommandHandler commands;
     private final RosterClock clock;
-    private Consumer<WorkerSnapshot> endListener = ended -> {};
 
     /** Creates an empty roster without a store. */
     public WorkerRoster() {
@@ -72,20 +79,20 @@ public final class WorkerRoster extends Roster {
     }
 
     private WorkerRoster(@Nullable SaveLog log, TurnLoopNotifier turnLoop, EntryColumns workers) {
-        super(workers, new Tombstones(HashedTombstoneTable::new));
         this.turnLoop = turnLoop;
         this.workers = workers;
         changes = new ChangeTracker(workers, log);
         statistics = new RosterStatistics(workers);
-        lifecycle = new WorkerLifecycle(this, workers, changes);
-        mail = new RosterMail(this, workers, lifecycle, changes, statistics, turnLoop);
+        population = new Population(workers, changes, statistics);
+        lifecycle = new WorkerLifecycle(population, workers, changes);
+        mail = new RosterMail(population, workers, lifecycle, changes, statistics, turnLoop);
         attempts = new RunningAttempts(workers, lifecycle, mail, statistics, turnLoop);
         outbox = new OutboxHandler(workers, lifecycle, changes, turnLoop);
         clock = new RosterClock(processedCommands(), workers, lifecycle, mail);
         exchanges = new ExchangeHandler(
-                this, workers, lifecycle, changes, attempts, mail, outbox, clock, statistics, turnLoop);
-        commands =
-                new CommandHandler(this, workers, lifecycle, changes, attempts, exchanges, mail, statistics, turnLoop);
+                population, workers, lifecycle, changes, attempts, mail, outbox, clock, statistics, turnLoop);
+        commands = new CommandHandler(
+                population, workers, lifecycle, changes, attempts, exchanges, mail, statistics, turnLoop);
     }
 
     /**
@@ -98,13 +105,70 @@ public final class WorkerRoster extends Roster {
         return new WorkerRoster(new SaveLog(mark, load), new TurnLoopNotifier());
     }
 
+    /**
+     * Adds a worker from the store. It must be the latest worker of its name. Ended workers must be added in the order
+     * of their ends.
+     */
+    public void restore(WorkerSnapshot worker) {
+        population.restore(worker);
+    }
+
     /** Must follow the last worker and message of a load. */
     public void finishLoad(LoadCause cause, long now) {
         mail.finishLoad(now);
         attempts.finishLoad(cause, now);
         outbox.recoveredAt = cause == LoadCause.START ? 0 : now;
         changes.recordsUntil =
-                cause != LoadCause.START && !saveLog().storedMark().equals(Mark.NONE) ? NEVER : 0;
+                cause != LoadCause.START && !saveLog().storedMark().equals(Mark.NONE) ? WorkerSnapshot.NEVER : 0;
+    }
+
+    // Queries
+
+    public int size() {
+        return workers.size();
+    }
+
+    /** The names of all living workers. */
+    public List<String> names() {
+        return workers.names();
+    }
+
+    /** All living workers as the store keeps them. */
+    public List<WorkerSnapshot> living() {
+        return IntStream.range(0, workers.size()).mapToObj(workers::asStored).toList();
+    }
+
+    public @Nullable WorkerSnapshot find(String name) {
+        return workers.snapshotOf(name);
+    }
+
+    public WorkerLookupResult lookUp(String name) {
+        return new WorkerLookupResult(find(name));
+    }
+
+    /** When the last ended worker of a name has enlisted; {@link Long#MIN_VALUE} if no tombstone is kept. */
+    public long lastEndedEnlistment(String name) {
+        return population.tombstones.lastEnlistedAt(name);
+    }
+
+    public WorkerSelection.Count count(WorkerSelection selection) {
+        return workers.slots(selection).stream()
+                .map(slot -> new WorkerSelection.Count(1, workers.enlistedAt[slot]))
+                .reduce(WorkerSelection.Count.NONE, WorkerSelection.Count::plus);
+    }
+
+    public List<String> selectedNames(WorkerSelection selection) {
+        return workers.slots(selection).stream().map(slot -> workers.name[slot]).toList();
+    }
+
+    /** The first workers of a query. */
+    public Slice select(WorkerSearch query, int limit) {
+        return new RosterSearch(workers, query).first(limit);
+    }
+
+    /** About every {@code step}-th worker of a query. Counts only a part of the workers. */
+    public Slice sample(WorkerSearch query, int step) {
+        return new RosterSearch(workers, query).sample(step);
     }
 
     // Commands
@@ -117,25 +181,30 @@ public final class WorkerRoster extends Roster {
         clock.set(wallTime, clusterTime);
     }
 
-    /** The commands of an application have the time of a wall clock, by which no id may expire. */
-    @Override
-    protected void onCommand(long now) {}
+    public ProcessedCommands processedCommands() {
+        return population.processed;
+    }
 
     public CommandHandler commands() {
         return commands;
     }
 
-    @Override
+    /** Removes the selected workers, and returns how many. A repeated command changes nothing and returns the same. */
     public int terminate(UUID command, WorkerSelection selection, long now) {
-        if (selection.filter() == null && processedCommands().answerTo(command) == null) {
+        Integer answer = population.processed.answerTo(command);
+        if (answer != null) {
+            return answer;
+        }
+        if (selection.filter() == null) {
             mail.terminateSuccessors(selection.selectsName(), now);
         }
-        return super.terminate(command, selection, now);
-    }
-
-    @Override
-    protected void terminateSlot(int slot, long now) {
-        commands.terminate(slot, now);
+        List<Integer> slots = workers.slots(selection);
+        for (int slot : slots) {
+            commands.terminate(slot, now);
+        }
+        // afterwards, because an empty roster may get no other command that would drop what is over the limit
+        population.tombstones.expire(now);
+        return population.processed.record(command, slots.size());
     }
 
     // Messages
@@ -163,16 +232,20 @@ public final class WorkerRoster extends Roster {
         return exchanges.execute(exchange, watcher);
     }
 
-    @Override
+    /**
+     * When the next turn is due, in epoch milliseconds. An empty roster is due when it has expired tombstones or
+     * commands to drop, or else {@link WorkerSnapshot#NEVER}.
+     */
     public long nextDueAt() {
-        long next =
-                size() == 0 ? super.nextDueAt() : Math.min(workers.deadlines.earliest(), attempts.earliestRevived());
+        long next = size() == 0
+                ? Math.min(population.tombstones.lastExpiry(), population.processed.lastExpiry())
+                : Math.min(workers.deadlines.earliest(), attempts.earliestRevived());
         return Math.min(next, mail.nextCleanupAt());
     }
 
-    @Override
+    /** Whether this member is the home, and learns of due turns without asking again. */
     public boolean isServedBy(UUID member) {
-        return member.equals(exchanges.homeMember()) && turnLoop.hasWatcher();
+        return exchanges.isServedBy(member);
     }
 
     /** Tells the watcher that this object is no longer used. */
@@ -199,7 +272,7 @@ public final class WorkerRoster extends Roster {
 
     /** Begins a save. Returns null if the store needs nothing. */
     public @Nullable RosterCheckpoint checkpoint() {
-        return saveLog().checkpoint(this, workers.mailboxes);
+        return saveLog().checkpoint(workers);
     }
 
     /**
@@ -216,12 +289,17 @@ public final class WorkerRoster extends Roster {
         return comparison;
     }
 
+    /** Lets the next save try the workers again that the store has rejected. */
+    public void retryRejected() {
+        saveLog().retryRejected(workers);
+    }
+
     /** Queues the changes for the next save that were deferred because of {@link SaveLog#SAVE_PERIOD_MILLIS}. */
     public void queueDeferredChanges() {
         changes.queueDeferred();
     }
 
-    @Override
+    /** False while the store has yet to confirm the load. Commands and queries then have no answer. */
     public boolean isLoaded() {
         return isComparedIn(0);
     }
@@ -232,17 +310,6 @@ public final class WorkerRoster extends Roster {
      */
     public boolean isComparedIn(long epoch) {
         return changes.isComparedIn(epoch);
-    }
-
-    @Override
-    protected void recordEnlistment(String name) {
-        changes.enlisted(name);
-    }
-
-    @Override
-    protected void recordEnd(WorkerSnapshot ended) {
-        changes.ended(ended);
-        endListener.accept(ended);
     }
 
     // Statistics
@@ -259,6 +326,11 @@ public final class WorkerRoster extends Roster {
                 statistics.count(MailCount.NONE, bookkeepingBytes() + ended).bytes() + statistics.padding(padding),
                 mail.heapBytes(padding) - dead,
                 dead);
+    }
+
+    /** Estimates the heap for the tombstones and the processed commands. */
+    long bookkeepingBytes() {
+        return population.processed.bytes() + population.tombstones.bytes();
     }
 
     public RosterOverview overview(long now) {
@@ -281,17 +353,25 @@ public final class WorkerRoster extends Roster {
 
     /** Reports each worker that ends from now on. The test kit keeps these workers in place of a store. */
     public void reportEndsTo(Consumer<WorkerSnapshot> listener) {
-        endListener = listener;
-    }
-
-    /** Only the statistics keep how the worker has ended. All tombstones have one cause, so they share one table. */
-    @Override
-    protected void addTombstone(WorkerSnapshot ended) {
-        statistics.recordEnd(ended);
-        super.addTombstone(ended.ended(Tombstone.Cause.TERMINATED, ended.endedAt()));
+        population.reportEndsTo(listener);
     }
 
     // Replication and merges
+
+    /** The columns that a new replica needs. */
+    public RosterSnapshot snapshot() {
+        int size = workers.size();
+        List<PackedTable.Row> answers = population.processed.rows();
+        return new RosterSnapshot(
+                Arrays.copyOf(workers.name, size),
+                Arrays.copyOf(workers.turns, size),
+                Arrays.copyOf(workers.nextTurnAt, size),
+                Arrays.copyOf(workers.enlistedAt, size),
+                population.tombstones.columns(),
+                answers.stream().map(row -> new UUID(row.high(), row.low())).toList(),
+                answers.stream().mapToLong(PackedTable.Row::at).toArray(),
+                answers.stream().mapToInt(row -> (int) row.value()).toArray());
+    }
 
     /** The state that a new replica needs besides the {@link #snapshot}. */
     public WorkerRosterSnapshot extras() {
@@ -325,7 +405,9 @@ public final class WorkerRoster extends Roster {
     public static WorkerRoster of(RosterSnapshot snapshot, WorkerRosterSnapshot extras) {
         SaveLog log = extras.saves() == null ? null : new SaveLog(extras.saves());
         WorkerRoster roster = new WorkerRoster(log, new TurnLoopNotifier());
-        roster.load(snapshot);
+        roster.workers.load(snapshot);
+        roster.population.tombstones.load(snapshot.tombstones());
+        roster.population.processed.load(snapshot.commands(), snapshot.commandsAt(), snapshot.answers());
         roster.workers.restore(extras);
         roster.mail.restore(extras.mail());
         roster.lifecycle.setInMinority(extras.isInMinority());
@@ -338,20 +420,24 @@ public final class WorkerRoster extends Roster {
         return roster;
     }
 
-    /** Only rosters without a store are merged. {@link WorkerEntry#MERGE_ORDER} decides which side's worker wins. */
-    @Override
-    protected Roster mergedWith(Roster roster) {
-        WorkerRoster other = (WorkerRoster) roster;
-        discard();
+    /**
+     * Merges the two sides of a split brain into a new roster. A worker that has ended on either side is gone. Of two
+     * different workers with one name, the one that enlisted later wins. Of two states of one worker,
+     * {@link WorkerEntry#MERGE_ORDER} decides. Only rosters without a store are merged.
+     *
+     * <p>Commutative, associative and idempotent, because each part takes the maximum of a total order.
+     */
+    public static WorkerRoster merge(WorkerRoster present, WorkerRoster other) {
+        present.discard();
         WorkerRoster merged = new WorkerRoster();
-        merged.mergeSides(this, other);
-        merged.statistics.merge(statistics, other.statistics);
-        MailMerge merge = new MailMerge(merged);
-        for (WorkerRoster side : List.of(this, other)) {
+        merged.population.merge(present.population, other.population);
+        merged.statistics.merge(present.statistics, other.statistics);
+        MailMerge merge = new MailMerge(merged::find);
+        for (WorkerRoster side : List.of(present, other)) {
             merged.clock.merge(side.clock);
             merged.attempts.merge(side.attempts);
             merged.exchanges.merge(side.exchanges);
-            merge.add(side, side.mail.snapshot());
+            merge.add(side::find, side.mail.snapshot());
         }
         merged.mail.restore(merge.result());
         return merged;

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.model;
 
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.MailSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Attempt;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.overview;
 
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.worker.InstanceChangedEvent;
 import java.util.HashSet;
 import java.util.Set;

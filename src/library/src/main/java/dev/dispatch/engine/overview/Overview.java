@@ -1,6 +1,6 @@
 package dev.dispatch.engine.overview;
 
-import static dev.dispatch.grid.member.RecordCodec.recordType;
+import static dev.dispatch.engine.member.RecordCodec.recordType;
 
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
@@ -8,17 +8,17 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.MemberAttributeConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.Partition;
-import dev.dispatch.engine.store.CommitStatus;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.instances.checks.AloneCheck;
+import dev.dispatch.engine.member.HostName;
+import dev.dispatch.engine.member.MemberConfig;
+import dev.dispatch.engine.member.PeerQuery;
+import dev.dispatch.engine.store.StoreStatus;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.cluster.checks.AloneCheck;
-import dev.dispatch.grid.member.HostName;
-import dev.dispatch.grid.member.MemberConfig;
-import dev.dispatch.grid.member.PeerQuery;
 import dev.dispatch.worker.InstanceChangedEvent;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -95,7 +95,7 @@ public final class Overview {
      */
     public record Departure(String name, String host, String address, Instant at, boolean lost) {}
 
-    /** A snapshot of a {@link CommitStatus}. */
+    /** A snapshot of a {@link StoreStatus}. */
     public record StoreLag(
             boolean safe,
             long unsaved,
@@ -104,7 +104,7 @@ public final class Overview {
             @Nullable String failure,
             @Nullable String outage,
             boolean thinned) {
-        static StoreLag of(CommitStatus status) {
+        static StoreLag of(StoreStatus status) {
             return new StoreLag(
                     status.isSafe(),
                     status.unsaved(),

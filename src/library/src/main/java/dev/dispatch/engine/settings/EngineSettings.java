@@ -2,8 +2,8 @@ package dev.dispatch.engine.settings;
 
 import static dev.dispatch.engine.settings.LibrarySetting.bind;
 
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.InvalidSettingsException;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.InvalidSettingsException;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
@@ -49,6 +50,7 @@ public final class EngineSettings {
         NONE
     }
 
+    private final @Nullable DispatchProperties given;
     private final TestEnvironment test;
     private final StoreType storeType;
     private final boolean isStoreChosen;
@@ -58,9 +60,23 @@ public final class EngineSettings {
     private final DispatchProperties properties;
     private final boolean isCallerOnly;
 
-    /** @throws InvalidSettingsException if a setting is invalid */
-    public EngineSettings(ConfigurableApplicationContext application) {
+    /**
+     * @param given the settings of a program that binds them itself; null in an application
+     * @throws InvalidSettingsException if a setting is invalid
+     */
+    public EngineSettings(ConfigurableApplicationContext application, @Nullable DispatchProperties given) {
         ConfigurableEnvironment settings = application.getEnvironment();
+        this.given = given;
+        if (given != null) {
+            test = TestEnvironment.none();
+            isStoreChosen = true;
+            storeType = StoreType.NONE; // only the given settings name the store
+            hasStore = false;
+            environment = settings;
+            properties = given;
+            isCallerOnly = false;
+            return;
+        }
         refuseMinimumCenters(settings);
         test = new TestEnvironment(settings);
         StoreType chosen = bind(settings, STORE, StoreType.class).orElse(null);
@@ -71,7 +87,6 @@ public final class EngineSettings {
         isStoreChosen = chosen != null;
         storeType = test.dropsStore() ? StoreType.NONE : chosen != null ? chosen : defaultStoreType(settings, hasUrl);
         hasStore = hasUrl || storeType != StoreType.NONE;
-
         defaults.put("dispatch.cluster.name", clusterName(application));
         defaults.put(DISCOVERY, "tcp");
         environment = environment(settings);
@@ -86,6 +101,9 @@ public final class EngineSettings {
 
     /** The present values, because a bean may have found out since, for example, where the other members are. */
     public DispatchProperties bindAgain() {
+        if (given != null) {
+            return given;
+        }
         defaults.put(DISCOVERY, meetsInStore() ? "database" : "tcp");
         return bind(environment, "dispatch", DispatchProperties.class).get();
     }

@@ -7,8 +7,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import dev.dispatch.grid.settings.InvalidSettingsException;
-import dev.dispatch.grid.settings.SettingNames;
+import dev.dispatch.settings.InvalidSettingsException;
+import dev.dispatch.settings.SettingNames;
 import dev.dispatch.worker.Workers;
 import java.util.ArrayList;
 import java.util.HashMap;

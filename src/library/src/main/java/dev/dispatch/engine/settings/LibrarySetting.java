@@ -1,7 +1,7 @@
 package dev.dispatch.engine.settings;
 
-import dev.dispatch.grid.settings.InvalidSettingsException;
-import dev.dispatch.grid.settings.UnitCheck;
+import dev.dispatch.settings.InvalidSettingsException;
+import dev.dispatch.settings.UnitCheck;
 import java.util.List;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;

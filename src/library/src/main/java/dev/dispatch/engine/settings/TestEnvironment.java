@@ -36,6 +36,11 @@ public final class TestEnvironment {
         isIsolated = isTest() && !isSetByTest("dispatch.cluster.name", "dispatch.cluster.members");
     }
 
+    /** For a program, which never counts as a test. */
+    static TestEnvironment none() {
+        return new TestEnvironment(new StandardEnvironment());
+    }
+
     /** Whether the test itself sets one of these properties. */
     public boolean isSetByTest(String... names) {
         return Stream.of(names).anyMatch(name -> test.bind(name, String[].class).isBound());

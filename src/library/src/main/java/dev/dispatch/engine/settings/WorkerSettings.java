@@ -1,7 +1,7 @@
 package dev.dispatch.engine.settings;
 
-import dev.dispatch.grid.settings.InvalidSettingsException;
-import dev.dispatch.grid.settings.UnitCheck;
+import dev.dispatch.settings.InvalidSettingsException;
+import dev.dispatch.settings.UnitCheck;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.BiConsumer;

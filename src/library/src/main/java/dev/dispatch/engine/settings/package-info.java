@@ -1,12 +1,6 @@
 /**
- * Binds and checks the settings that only applications have. The grid's package {@code settings} has those that centers
- * have too.
- *
- * <ul>
- *   <li>{@link LibrarySetting} lists the settings of the whole library, such as {@code dispatch.web.*}.
- *   <li>{@link WorkerSettings} has the settings of a kind.
- *   <li>{@link TestEnvironment} decides which settings of an application apply in its tests.
- * </ul>
+ * Binds and checks the settings of an application and its kinds. Those of the cluster are in
+ * {@code dev.dispatch.settings}.
  */
 @NullMarked
 package dev.dispatch.engine.settings;

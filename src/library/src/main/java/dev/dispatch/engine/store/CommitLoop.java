@@ -1,31 +1,32 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.RosterRequests;
 import dev.dispatch.engine.cluster.RosterRequests.Answers;
+import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.ServedRosters;
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.member.transport.BatchScope;
 import dev.dispatch.engine.model.SaveLog.Comparison;
 import dev.dispatch.engine.model.SaveLog.Summary;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.CallTimes;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.tables.FencedTable;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.member.transport.BatchScope;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.roster.CallTimes;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.store.ServedRosters;
-import dev.dispatch.grid.store.StoreLoop;
+import dev.dispatch.engine.time.Loop;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -73,10 +74,20 @@ import org.springframework.util.ErrorHandler;
  * which names the instances that may act: a save fails if the list has changed. An instance that is on the list has a
  * {@link Permit} with that epoch.
  *
- * <p>If the database fails, the step ends with an exception, and {@link StoreLoop} repeats it after a backoff. The
- * changes stay in their rosters meanwhile. Other threads may call the public methods, except {@link #step}.
+ * <p>If the database fails, the step ends with an exception, and the loop repeats it after a backoff. The changes stay
+ * in their rosters meanwhile. Other threads may call the public methods, except {@link #step}.
  */
-public final class CommitLoop extends StoreLoop<CommitStatus> implements Committer {
+public final class CommitLoop implements Committer {
+
+    /** What {@link #step} returns after the last save. */
+    public static final long DONE = -1;
+
+    public static final long MIN_BACKOFF_MILLIS = 500;
+
+    /** How long a stop waits for the last save after its latest progress. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+
+    private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
 
     static final long REVIEW_MILLIS = 800;
 
@@ -96,12 +107,37 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
 
     private static final Logger log = LoggerFactory.getLogger(CommitLoop.class);
 
+    /** The rosters that need a full save, and whether lost rows are the reason. */
+    private record FullSaves(Set<RosterId> rosters, boolean areForLostRows) {}
+
+    public final ServedRosters rosters = new ServedRosters();
+    public final LostRowCheck lostRows;
+    public final CommitDelay delay;
+    public final StoreStatus status;
+    public final InstantSource clock;
+    public final LongSupplier nanoTime;
     private final FencedTable table;
     private final Instances instances;
     private final RosterRequests requests;
     private final OwnedRosters owned;
     private final Housekeeping housekeeping;
     private volatile boolean isPaused;
+
+    // The thread and its steps
+
+    private final ErrorHandler failures;
+    private final Loop loop;
+    private long backoffMillis;
+    private volatile long stopTimeoutFrom;
+    private volatile boolean isStopping;
+    private volatile boolean isWakeUpRequested;
+
+    private boolean isOpen;
+    private boolean isMaintenanceRequested = true;
+    private long maintainedAt;
+
+    /** Whether the store has lost rows, and {@link #maintain} has not asked for their full saves yet. */
+    private boolean hasLostRows;
 
     // Saves
 
@@ -166,12 +202,18 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
             HeapBudget heap,
             CrashCheck crashes,
             Consumer<Set<WorkerId>> followUpListener,
-            CommitStatus status,
+            StoreStatus status,
             ErrorHandler failures,
             InstantSource clock,
             LongSupplier nanoTime) {
-        super(table, status, failures, clock, nanoTime);
         this.table = table;
+        this.lostRows = new LostRowCheck(table, rosters, clock);
+        this.delay = new CommitDelay(nanoTime);
+        this.status = status;
+        this.failures = failures;
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.loop = new Loop("worker-store", this::stepOnThread, MIN_BACKOFF_MILLIS, failures);
         this.relay = relay;
         this.instances = instances;
         this.acknowledgments = acknowledgments;
@@ -188,22 +230,128 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         loadedAsOf = nanoTime.getAsLong();
     }
 
+    // The thread
+
+    /** Starts the thread. Until {@link #serve}, it only maintains the table. */
+    public void start() {
+        recordProgress();
+        loop.start();
+    }
+
+    /** Sets the kinds whose rosters the loop loads and saves. The map may grow later. */
+    public void serve(Map<String, Rosters> kinds) {
+        rosters.serve(kinds);
+        isWakeUpRequested = true;
+        loop.wake();
+    }
+
+    /**
+     * Lets a simulator take the place of the thread. The simulator calls {@link #step} soon after each call of
+     * {@code stepSoon}.
+     */
+    public void simulate(Runnable stepSoon) {
+        loop.simulate(stepSoon);
+    }
+
+    /** Ends the present or next pause, unless that is a backoff. Any thread may call it. */
+    public void wakeUp() {
+        isWakeUpRequested = true;
+        if (status.failure() == null && !delay.isWaiting()) {
+            loop.wake();
+        }
+    }
+
+    public boolean isStopping() {
+        return isStopping;
+    }
+
+    /**
+     * Saves the remaining changes, and ends the thread. Gives up 15 s after the call, or after the last
+     * {@link #extendStopTimeout}.
+     */
+    public void stop() {
+        stopTimeoutFrom = nanoTime.getAsLong();
+        isStopping = true;
+        loop.wake();
+        if (!awaitLastSave()) {
+            log.error(
+                    "Could not save the last changes ({}) within {} s; they are lost unless another instance stays",
+                    status.unsaved(),
+                    STOP_TIMEOUT.toSeconds());
+            abort();
+        }
+    }
+
+    private boolean awaitLastSave() {
+        while (!loop.awaitEnd(Duration.ofMillis(50))) {
+            if (nanoTime.getAsLong() - stopTimeoutFrom >= STOP_TIMEOUT.toNanos()
+                    || Thread.currentThread().isInterrupted()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Ends the thread without a last save. */
+    public void abort() {
+        loop.abort();
+    }
+
+    private long stepOnThread() {
+        isWakeUpRequested = false;
+        boolean isLast = isStopping;
+        long pause = step(isLast);
+        if (pause == DONE) {
+            loop.stop();
+        }
+        delay.await();
+        loop.forgetWakeUps();
+        boolean isDue = isStopping ? !isLast : isWakeUpRequested && backoffMillis == 0;
+        return isDue ? 0 : pause;
+    }
+
     // One step
 
-    @Override
+    /**
+     * Loads and saves once. The thread calls this, or a simulator in its place.
+     *
+     * @param isLast whether the instance stops
+     * @return the pause until the next step in milliseconds, or {@link #DONE}
+     */
     public long step(boolean isLast) {
         requests.beginStep();
         status.outages.watchThisThread();
-        return super.step(isLast);
+        try {
+            if (isLast) {
+                isMaintenanceRequested = true; // somebody may have just deleted the file of the store
+            }
+            long pause = loadAndSave(isLast);
+            backoffMillis = 0;
+            return pause;
+        } catch (StoreException e) {
+            table.database().reconnectAfter(e); // drops connections that may be broken
+            isOpen = false;
+            backoffMillis = nextBackoff(backoffMillis);
+            if (!Thread.currentThread().isInterrupted()) { // after abort(), a failure is expected
+                status.failed(String.valueOf(e.getMessage()));
+            }
+        } catch (RuntimeException | Error e) {
+            backoffMillis = MIN_BACKOFF_MILLIS;
+            failures.handleError(e);
+        }
+        isMaintenanceRequested = true;
+        if (!isLast) {
+            return backoffMillis;
+        }
+        return !hasLostRows && maySkipLastSave() ? DONE : MIN_BACKOFF_MILLIS;
     }
 
-    @Override
-    protected long loadAndSave(boolean isLast) {
+    private long loadAndSave(boolean isLast) {
         if (isPaused) {
             lostRows.reset();
             loader.expectMissing();
         }
-        if (isMaintenanceRequested()) { // as after each step that has failed
+        if (isMaintenanceRequested) { // as after each step that has failed
             compareWithin(0); // a save that has failed may have committed all the same
             relay.requestPass(); // the failure may have dropped the workers of wake-up calls
         }
@@ -272,9 +420,52 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         return STANDBY_MILLIS;
     }
 
-    @Override
-    protected long nextBackoff(long last) {
+    /** The pause after a failure of the store, in milliseconds; {@code last} is 0 if the step before has succeeded. */
+    private static long nextBackoff(long last) {
         return last == 0 ? RETRY_MILLIS : Math.min(MAX_BACKOFF_MILLIS, last + MIN_BACKOFF_MILLIS);
+    }
+
+    private boolean isMaintenanceDue() {
+        return isMaintenanceRequested || nanoTime.getAsLong() - maintainedAt >= MAINTENANCE_INTERVAL.toNanos();
+    }
+
+    /**
+     * Keeps the table usable: opens it again after a failure, runs its periodic work, and checks that it has not lost
+     * rows. {@code own} are the rosters of this instance, and {@code loaded} is the part of them that is in memory.
+     */
+    private FullSaves maintain(Set<RosterId> own, Set<RosterId> loaded) {
+        long start = nanoTime.getAsLong();
+        table.database().maintainConnections(() -> table.createsFile(own), this::fileReplaced);
+        if (!isOpen) {
+            table.open();
+            isOpen = true;
+        }
+        Set<RosterId> outdated = table.maintain(loaded, clock.millis());
+        if (lostRows.hasLostRows(loaded)) {
+            log.warn("{} has lost rows; saving all again", table.database().place);
+            hasLostRows = true;
+        }
+        maintainedAt = start;
+        isMaintenanceRequested = false;
+        if (hasLostRows && !loaded.isEmpty()) {
+            hasLostRows = false;
+            return new FullSaves(loaded, true);
+        }
+        return new FullSaves(outdated, false);
+    }
+
+    private void fileReplaced() {
+        hasLostRows = true;
+        isOpen = false;
+    }
+
+    public void recordProgress() {
+        status.recordProgress(nanoTime.getAsLong());
+    }
+
+    /** Restarts the timeout of {@link #stop}, because the last save makes progress. */
+    public void extendStopTimeout() {
+        stopTimeoutFrom = nanoTime.getAsLong();
     }
 
     // Save
@@ -525,7 +716,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
         filled.forEach(lostRows::loaded);
         // A kind may have left the cluster meanwhile
         List<RosterId> served = filled.keySet().stream()
-                .filter(id -> ((BatchingRosters) rosters.of(id.kind())).isServed())
+                .filter(id -> rosters.of(id.kind()).isServed())
                 .toList();
         Map<RosterId, Boolean> installed =
                 requests.submit(served, id -> new RosterCommand.LoadRoster(Objects.requireNonNull(filled.get(id))));
@@ -665,8 +856,7 @@ public final class CommitLoop extends StoreLoop<CommitStatus> implements Committ
     }
 
     /** Frequent turns do not count as unsaved changes, so the store may lack some turns even if that count is zero. */
-    @Override
-    protected boolean maySkipLastSave() {
+    private boolean maySkipLastSave() {
         return false;
     }
 

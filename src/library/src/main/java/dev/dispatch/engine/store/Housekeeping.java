@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.tables.FencedTable;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.sql.StoreException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;

@@ -1,11 +1,10 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.model.roster.CallTimes;
+import dev.dispatch.engine.sql.session.WaitListener;
 import dev.dispatch.engine.store.tables.HeartbeatTimes;
-import dev.dispatch.grid.roster.CallTimes;
-import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
-import dev.dispatch.grid.sql.session.WaitListener;
-import dev.dispatch.grid.store.StoreStatus;
-import dev.dispatch.grid.time.Watchdog;
+import dev.dispatch.engine.time.Watchdog;
+import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

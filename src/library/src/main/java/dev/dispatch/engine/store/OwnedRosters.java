@@ -2,13 +2,13 @@ package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.cluster.RosterRequests;
 import dev.dispatch.engine.cluster.RosterRequests.Answers;
+import dev.dispatch.engine.cluster.ServedRosters;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.SaveLog.Summary;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.Mark;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.store.ServedRosters;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +32,7 @@ final class OwnedRosters {
 
     private final ServedRosters rosters;
     private final RosterRequests requests;
-    private final CommitStatus status;
+    private final StoreStatus status;
     private final LongSupplier nanoTime;
 
     private Set<RosterId> ids = Set.of();
@@ -56,7 +56,7 @@ final class OwnedRosters {
     /** How far this instance has saved each roster. Unlike a mark, that is never in doubt, and turn loops read it. */
     private final Map<RosterId, Long> savedNumbers = new ConcurrentHashMap<>();
 
-    OwnedRosters(ServedRosters rosters, RosterRequests requests, CommitStatus status, LongSupplier nanoTime) {
+    OwnedRosters(ServedRosters rosters, RosterRequests requests, StoreStatus status, LongSupplier nanoTime) {
         this.rosters = rosters;
         this.requests = requests;
         this.status = status;
@@ -64,8 +64,8 @@ final class OwnedRosters {
     }
 
     /**
-     * Asks each roster for its summary, and reports the unsaved changes to the {@link CommitStatus}. Returns the
-     * answers that came in time.
+     * Asks each roster for its summary, and reports the unsaved changes to the {@link StoreStatus}. Returns the answers
+     * that came in time.
      */
     Answers<RosterId, Summary> refresh() {
         Long now = nanoTime.getAsLong();

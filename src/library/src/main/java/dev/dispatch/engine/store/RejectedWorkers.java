@@ -1,12 +1,11 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.store.StoreLoop;
-import dev.dispatch.grid.store.StoreTable;
+import dev.dispatch.engine.store.tables.FencedTable;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,14 +28,14 @@ final class RejectedWorkers {
 
     private static final Logger log = LoggerFactory.getLogger(RejectedWorkers.class);
 
-    private final StoreTable table;
+    private final FencedTable table;
     private final Set<WorkerId> logged = new HashSet<>();
 
     private int rejectedBefore;
     private long pause = MIN_PAUSE_NANOS;
     private long retriedAt;
 
-    RejectedWorkers(StoreTable table) {
+    RejectedWorkers(FencedTable table) {
         this.table = table;
     }
 
@@ -48,7 +47,7 @@ final class RejectedWorkers {
             if (logged.size() < MAX_LOGGED && logged.add(new WorkerId(id, row.name()))) {
                 WorkerSnapshot worker = workers.get(row.name());
                 if (worker != null) {
-                    StoreLoop.logRejection(table, new StoreTable.Row(id, worker), row.reason());
+                    logRejection(table, new FencedTable.Row(id, worker), row.reason());
                 } else {
                     log.warn(
                             "{} rejects a change for {} of {}, which is lost when all instances stop: {}",
@@ -77,5 +76,11 @@ final class RejectedWorkers {
         retriedAt = nanoTime;
         pause = Math.min(2 * pause, MAX_PAUSE_NANOS);
         return true;
+    }
+
+    private static void logRejection(FencedTable table, FencedTable.Row row, String reason) {
+        String who = row.worker().name() + " of " + row.roster().kind();
+        String loss = row.worker().isAlive() ? "is lost" : "may live again";
+        log.warn("{} rejects {}, which {} when all instances stop: {}", table.database().place, who, loss, reason);
     }
 }

@@ -4,10 +4,10 @@ import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.heap.HeapLimit;
 import dev.dispatch.engine.cluster.heap.HeapUsage;
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
+import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.store.tables.FencedTable;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.roster.RosterId;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
@@ -39,7 +39,7 @@ final class RosterLoader {
     private final Instances instances;
     private final HeapBudget heap;
     private final CrashCheck crashes;
-    private final CommitStatus status;
+    private final StoreStatus status;
     private final InstantSource clock;
     private final Runnable saveWaitingCalls;
 
@@ -59,7 +59,7 @@ final class RosterLoader {
             Instances instances,
             HeapBudget heap,
             CrashCheck crashes,
-            CommitStatus status,
+            StoreStatus status,
             InstantSource clock,
             Runnable saveWaitingCalls) {
         this.table = table;

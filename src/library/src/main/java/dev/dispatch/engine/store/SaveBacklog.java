@@ -1,11 +1,11 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.model.SaveLog;
-import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.engine.model.roster.RosterId;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +24,7 @@ final class TurnSaveRate {
      */
     private static final long MAX_CREDIT = SaveLog.SAVE_PERIOD_MILLIS / 3;
 
-    private final CommitStatus status;
+    private final StoreStatus status;
     private final LongSupplier nanoTime;
     private long decidedAt;
 
@@ -33,7 +33,7 @@ final class TurnSaveRate {
 
     private boolean hasRefused;
 
-    TurnSaveRate(CommitStatus status, LongSupplier nanoTime) {
+    TurnSaveRate(StoreStatus status, LongSupplier nanoTime) {
         this.status = status;
         this.nanoTime = nanoTime;
         this.decidedAt = nanoTime.getAsLong();

@@ -1,14 +1,20 @@
 package dev.dispatch.engine.store;
 
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.engine.cluster.BatchingRosters;
+import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.member.PeerMessage;
+import dev.dispatch.engine.metrics.TaskFailures;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.sql.pool.EmbeddedDatabaseCheck;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.RelayNotifier;
 import dev.dispatch.engine.store.outbox.table.OutboxReader;
@@ -23,19 +29,14 @@ import dev.dispatch.engine.store.tables.PauseTable;
 import dev.dispatch.engine.store.tables.RouterCheck;
 import dev.dispatch.engine.store.tables.StoreConnections;
 import dev.dispatch.engine.store.tables.StoreReader;
+import dev.dispatch.engine.store.tables.WorkerImport;
 import dev.dispatch.engine.store.tables.WorkerQueries;
 import dev.dispatch.engine.store.tables.WorkerSchema;
 import dev.dispatch.engine.store.tables.WorkerTable;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.member.PeerMessage;
-import dev.dispatch.grid.metrics.TaskFailures;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.ProcessShutdown;
-import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.settings.StoreLocation;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.sql.pool.ApplicationDatabase;
-import dev.dispatch.grid.sql.pool.EmbeddedDatabaseCheck;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.ProcessShutdown;
+import dev.dispatch.settings.StartRefusedException;
+import dev.dispatch.settings.StoreLocation;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -63,12 +64,12 @@ public final class WorkerStore {
 
     /** What the store needs of each kind, by its name. The maps may grow while the store runs. */
     public record Kinds(
-            Map<String, BatchingRosters> rosters,
+            Map<String, Rosters> rosters,
             Map<String, ? extends OutboxRelay.Kind> relayed,
             Map<String, Duration> keepEnded) {}
 
     private final WorkerTable table;
-    private final CommitStatus status;
+    private final StoreStatus status;
     private final ErrorHandler failures;
     private final StoreConnections connections;
     private final InstanceTable instances;
@@ -87,7 +88,7 @@ public final class WorkerStore {
             WorkerTable table,
             @Nullable OutboxInserter outbox,
             DispatchProperties.Store settings,
-            CommitStatus status,
+            StoreStatus status,
             ErrorHandler failures) {
         this.connections = connections;
         this.table = table;
@@ -104,11 +105,13 @@ public final class WorkerStore {
      * Opens the configured store; empty if there is none. A database that does not answer is tried again later.
      *
      * @param application the beans of the application if its database is the store; else null
+     * @param workerImport runs before the first load; null if the program imports nothing
      */
     public static Optional<WorkerStore> open(
             DispatchProperties properties,
             Set<String> kinds,
             @Nullable ListableBeanFactory application,
+            @Nullable WorkerImport<?> workerImport,
             TaskFailures failures) {
         if (application == null && StoreLocation.of(properties).isEmpty()) {
             return Optional.empty();
@@ -133,9 +136,9 @@ public final class WorkerStore {
             }
             connections = StoreConnections.to(location, settings, WorkerSchema.names(cluster));
         }
-        WorkerTable table =
-                new WorkerTable(new WorkerSchema(connections.saves(), settings.initializeSchema()), cluster);
-        CommitStatus status = new CommitStatus(failures.meters(), settings.acknowledge(), System::nanoTime);
+        WorkerTable table = new WorkerTable(
+                new WorkerSchema(connections.saves(), settings.initializeSchema()), cluster, workerImport);
+        StoreStatus status = new StoreStatus(failures.meters(), settings.acknowledge(), System::nanoTime);
         failures.meters()
                 .gauge(
                         "dispatch.store.durable",
@@ -294,7 +297,7 @@ public final class WorkerStore {
         return connections.saves().place;
     }
 
-    public CommitStatus status() {
+    public StoreStatus status() {
         return status;
     }
 
@@ -335,7 +338,7 @@ public final class WorkerStore {
     }
 
     /** Queues the results of frequent turns too, and returns how many rosters need a save. */
-    private static long queueUnsaved(BatchingRosters kind) {
+    private static long queueUnsaved(Rosters kind) {
         return kind
                 .submit(kind.own(), new SaveCommand.QueueDeferredChanges())
                 .toCompletableFuture()
@@ -348,7 +351,7 @@ public final class WorkerStore {
 
     /** Saves all unsaved changes. Turns must have ended. */
     public void stop() {
-        loop.ifPresent(connected -> connected.stop(() -> false)); // others may be stopping, too
+        loop.ifPresent(CommitLoop::stop);
     }
 
     /** Ends the loop without a last save. */

@@ -2,10 +2,10 @@ package dev.dispatch.engine.testkit;
 
 import dev.dispatch.engine.call.FollowUpDelivery;
 import dev.dispatch.engine.call.watch.Watches;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.turn.CurrentTurn;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.RosterId;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,7 +92,7 @@ public final class ManualClock {
     }
 
     private long nextDueAt() {
-        return rosters.stream().mapToLong(ManualRoster::nextDueAt).min().orElse(Roster.NEVER);
+        return rosters.stream().mapToLong(ManualRoster::nextDueAt).min().orElse(WorkerSnapshot.NEVER);
     }
 
     /** Returns an action that resets the time and all workers to their present state, and closes later watches. */

@@ -4,9 +4,14 @@ import dev.dispatch.engine.beans.ReceiverTypes;
 import dev.dispatch.engine.beans.WorkerEventPublisher;
 import dev.dispatch.engine.call.KindConnection;
 import dev.dispatch.engine.call.ReplyWaiter;
+import dev.dispatch.engine.cluster.LocatedWorker;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.roster.Sender;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.TurnResult;
@@ -19,11 +24,6 @@ import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.limits.RetryBackoff;
 import dev.dispatch.engine.turn.observation.RosterEventListener;
 import dev.dispatch.engine.turn.pool.CallerLimit;
-import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.Placement;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.DeadLetterEvent;
 import dev.dispatch.worker.Worker;
 import java.time.Duration;
@@ -173,7 +173,7 @@ public final class ManualRoster<S> implements KindConnection<S> {
         Exchange.Request request = Exchange.Request.of(Set.of(PROCESS), limit, Option.TAKES_SUSPECT);
         Exchange.Answer answer = roster.exchange(
                 new Exchange(
-                        new Placement(PROCESS, "", clock.now()),
+                        new Sender(PROCESS, clock.now()),
                         PROCESS,
                         "",
                         request,
@@ -230,5 +230,10 @@ public final class ManualRoster<S> implements KindConnection<S> {
     @Override
     public LocatedWorker locate(WorkerSnapshot worker) {
         return new LocatedWorker(worker, PROCESS, INSTANCE);
+    }
+
+    @Override
+    public String ownerName(int key) {
+        return INSTANCE;
     }
 }

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.turn.observation.CauseChain;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;

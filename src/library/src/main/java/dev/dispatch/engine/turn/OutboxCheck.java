@@ -2,9 +2,9 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Cutoff;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,13 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.cluster.protocol.RosterQuery.SweepReport;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.model.roster.Sender;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.turn.limits.ExchangeRounds;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.registry.RosterQuery.SweepReport;
-import dev.dispatch.grid.roster.Placement;
-import dev.dispatch.grid.roster.Roster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -81,31 +81,31 @@ final class RosterLink {
 
     private List<BufferedResult> unsentResults = new ArrayList<>();
     private List<BufferedResult> sentResults = new ArrayList<>();
-    private long deliverAt = Roster.NEVER;
+    private long deliverAt = WorkerSnapshot.NEVER;
 
     // What the roster has said in its answers, announcements and sweeps
 
     private boolean isLoaded;
-    private long nextTurnAt = Roster.NEVER;
-    private long nextCallAt = Roster.NEVER;
+    private long nextTurnAt = WorkerSnapshot.NEVER;
+    private long nextCallAt = WorkerSnapshot.NEVER;
     private boolean hasDueSuspect;
 
     /**
      * The earliest deadline that the roster has announced since the last exchange began. An announcement can overtake
      * the answer.
      */
-    private long announcedAt = Roster.NEVER;
+    private long announcedAt = WorkerSnapshot.NEVER;
 
-    private long oldestAnnouncedAt = Roster.NEVER;
+    private long oldestAnnouncedAt = WorkerSnapshot.NEVER;
 
     /** Since when the oldest due turn has waited in the roster, as the last answer said. */
-    private long waitingSince = Roster.NEVER;
+    private long waitingSince = WorkerSnapshot.NEVER;
 
     /** Since when a turn is known to be due, if the roster has not answered since then. */
-    private long unansweredSince = Roster.NEVER;
+    private long unansweredSince = WorkerSnapshot.NEVER;
 
     /** A roster gets an extra round for the work that a caller has just asked for; see {@link ExchangeRounds}. */
-    private long nextExtraRoundAt = Roster.NEVER;
+    private long nextExtraRoundAt = WorkerSnapshot.NEVER;
 
     private long lastExtraRoundAt;
 
@@ -136,20 +136,20 @@ final class RosterLink {
     }
 
     /**
-     * When the next exchange is due after this time; {@link Roster#NEVER} if an answer or a free thread must come
-     * first.
+     * When the next exchange is due after this time; {@link WorkerSnapshot#NEVER} if an answer or a free thread must
+     * come first.
      */
     long nextExchangeAfter(long time) {
         return inFlight != null
-                ? Roster.NEVER
-                : Math.min(deliverAt, isOwn && !hasDueTurns(time) ? nextTurnAt : Roster.NEVER);
+                ? WorkerSnapshot.NEVER
+                : Math.min(deliverAt, isOwn && !hasDueTurns(time) ? nextTurnAt : WorkerSnapshot.NEVER);
     }
 
     /** Begins the extra round if it is due. Returns the time of the next one. */
     long advanceExtraRound(long now) {
         if (nextExtraRoundAt <= now || lastExtraRoundAt > now) { // the clock may have stepped back
             lastExtraRoundAt = now;
-            nextExtraRoundAt = Roster.NEVER;
+            nextExtraRoundAt = WorkerSnapshot.NEVER;
         }
         return nextExtraRoundAt;
     }
@@ -184,7 +184,7 @@ final class RosterLink {
 
     /** Creates the next exchange, with all buffered results. The caller must send it. */
     Exchange beginExchange(
-            Placement here,
+            Sender here,
             Instances instances,
             Exchange.@Nullable Request request,
             long firstToken,
@@ -196,19 +196,19 @@ final class RosterLink {
                 instances.host(),
                 isOwn ? request : null,
                 firstToken,
-                packResults(here.since().toEpochMilli()),
+                packResults(here.now().toEpochMilli()),
                 runningTokens(),
                 epoch,
                 isStopping,
                 instances.clusterTime());
-        deliverAt = Roster.NEVER;
+        deliverAt = WorkerSnapshot.NEVER;
         needsSync = false;
         latestToken = firstToken;
         if (request != null && request.limit() > 0) {
             skipsInARow = request.skipsBacklog() ? skipsInARow + 1 : 0;
         }
-        oldestAnnouncedAt = Roster.NEVER;
-        announcedAt = Roster.NEVER;
+        oldestAnnouncedAt = WorkerSnapshot.NEVER;
+        announcedAt = WorkerSnapshot.NEVER;
         return inFlight;
     }
 
@@ -248,7 +248,7 @@ final class RosterLink {
             nextCallAt = answer.nextCallAt();
             hasDueSuspect = answer.hasSuspect();
             waitingSince = answer.waitingSince();
-            unansweredSince = Roster.NEVER;
+            unansweredSince = WorkerSnapshot.NEVER;
             inFlight = null;
             sentResults.clear();
             needsSync |= overdue != null;
@@ -362,7 +362,7 @@ final class RosterLink {
 
     /** How long the oldest due turn has been unable to begin, in milliseconds. Must be called about once a second. */
     long sampleLongestWait(long now) {
-        unansweredSince = isOwn && nextTurnAt <= now ? Math.min(unansweredSince, now) : Roster.NEVER;
+        unansweredSince = isOwn && nextTurnAt <= now ? Math.min(unansweredSince, now) : WorkerSnapshot.NEVER;
         long inRoster = isOwn ? now - Math.min(now, Math.min(waitingSince, unansweredSince)) : 0;
         return Math.max(inRoster, attempts.longestWait(now));
     }
@@ -459,6 +459,6 @@ final class RosterLink {
     }
 
     private long sentAt() {
-        return Objects.requireNonNull(inFlight).here().since().toEpochMilli();
+        return Objects.requireNonNull(inFlight).here().now().toEpochMilli();
     }
 }

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.Delay;
-import dev.dispatch.grid.registry.RosterQuery.SweepReport;
-import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.protocol.RosterQuery.SweepReport;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -39,7 +39,7 @@ final class RosterLinks {
     private static final Comparator<RosterLink> BY_DEADLINE = Comparator.comparingLong(RosterLink::oldestDeadline);
 
     private final Map<Integer, RosterLink> byKey = new HashMap<>();
-    private final BatchingRosters rosters;
+    private final Rosters rosters;
     private final Executor loop;
     private final ErrorHandler failures;
     private volatile boolean isOutdated = true;
@@ -50,7 +50,7 @@ final class RosterLinks {
     private boolean awaitsSweep;
 
     /** {@code loop} runs a task in the thread of the turn loop. */
-    RosterLinks(BatchingRosters rosters, Executor loop, ErrorHandler failures) {
+    RosterLinks(Rosters rosters, Executor loop, ErrorHandler failures) {
         this.rosters = rosters;
         this.loop = loop;
         this.failures = failures;
@@ -197,7 +197,7 @@ final class RosterLinks {
 
     /** Begins the extra rounds that are due. Returns the time of the next one. */
     long advanceExtraRounds(long now) {
-        long next = Roster.NEVER;
+        long next = WorkerSnapshot.NEVER;
         for (RosterLink link : byKey.values()) {
             next = Math.min(next, link.advanceExtraRound(now));
         }
@@ -205,7 +205,7 @@ final class RosterLinks {
     }
 
     long nextExchangeAfter(long time) {
-        long next = Roster.NEVER;
+        long next = WorkerSnapshot.NEVER;
         for (RosterLink link : byKey.values()) {
             next = Math.min(next, link.nextExchangeAfter(time));
         }

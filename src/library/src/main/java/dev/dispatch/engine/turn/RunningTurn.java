@@ -4,6 +4,7 @@ import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -20,8 +21,6 @@ import dev.dispatch.engine.turn.limits.Pipeline;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.observation.KindMetrics;
 import dev.dispatch.engine.turn.pool.PoolTicket;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.Turn;
 import java.time.Duration;
 import java.time.Instant;
@@ -200,7 +199,7 @@ final class RunningTurn<S> implements Turn {
         Ending ending;
         if (requests.finishes) {
             state = after == null ? null : lastState(after, before);
-            ending = new Ending(Outcome.FINISHED, entry, Roster.NEVER, "");
+            ending = new Ending(Outcome.FINISHED, entry, WorkerSnapshot.NEVER, "");
         } else if (after == null) {
             throw new IllegalStateException(
                     (isMessage() ? "receive" : "The turn") + " returned null instead of the new state");

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.At;
 import dev.dispatch.engine.model.schedule.CronStepException;
 import dev.dispatch.engine.model.schedule.DeadlineCheck;
@@ -9,8 +10,6 @@ import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.turn.limits.RetryBackoff;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Workers;
 import java.util.Objects;
@@ -171,7 +170,7 @@ final class ScheduledTask<S> implements TurnTask<S> {
         Deadline next = timing.afterTurn(deadline, now);
         // A new time gives a turn even if that time is not later, for example for the next step of an order
         boolean hasNewTime =
-                timing instanceof At && next.at() == Roster.NEVER && kind.hasChangedSchedule(worker, after);
+                timing instanceof At && next.at() == WorkerSnapshot.NEVER && kind.hasChangedSchedule(worker, after);
         return hasNewTime ? timing.afterEnlistment(now, 0) : next;
     }
 

@@ -4,13 +4,19 @@ import dev.dispatch.engine.cluster.Delay;
 import dev.dispatch.engine.cluster.KindPause;
 import dev.dispatch.engine.cluster.ReplicatingClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.member.transport.BatchScope;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
+import dev.dispatch.engine.model.roster.Sender;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.time.Loop;
 import dev.dispatch.engine.turn.limits.CallBudget;
 import dev.dispatch.engine.turn.limits.ExchangeRounds;
 import dev.dispatch.engine.turn.limits.HeapThrottle;
@@ -21,13 +27,7 @@ import dev.dispatch.engine.turn.observation.KindMetrics;
 import dev.dispatch.engine.turn.observation.RosterEventListener;
 import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.engine.turn.pool.PoolLimit;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.member.transport.BatchScope;
-import dev.dispatch.grid.roster.Placement;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
-import dev.dispatch.grid.time.Loop;
+import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.worker.Workers;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -323,7 +323,7 @@ public final class TurnLoop<S> {
     /** Sends the buffered results to a roster, with a request for turns unless that is null. Does not wait. */
     private void send(RosterLink link, Exchange.@Nullable Request request, long now) {
         Instances instances = client.instances();
-        Placement here = new Placement(instances.self().id(), instances.self().name(), Instant.ofEpochMilli(now));
+        Sender here = new Sender(instances.self().id(), Instant.ofEpochMilli(now));
         Exchange exchange = link.beginExchange(here, instances, request, nextToken, permit.since(), isStopAnnounced);
         nextToken += (request == null ? 0 : request.limit()) + 1; // reserves a token for each turn that may come
         client.rosters()

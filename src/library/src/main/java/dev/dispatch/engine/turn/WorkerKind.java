@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -12,7 +13,6 @@ import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.state.UnplacedFieldsException;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.observation.TracePropagator;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.Pipelined;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;

@@ -7,14 +7,14 @@ import static org.mockito.Mockito.spy;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.Engine;
 import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.InstanceSurvey;
+import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.instances.GridMember;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.instances.NameClaims;
+import dev.dispatch.engine.member.MemberStarter;
 import dev.dispatch.engine.overview.Overview;
 import dev.dispatch.engine.settings.EngineSettings;
-import dev.dispatch.grid.cluster.GridMember;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.NameClaims;
-import dev.dispatch.grid.member.MemberStarter;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -124,7 +124,7 @@ public final class EngineInternals {
         return Objects.requireNonNull(kinds(application).get(name));
     }
 
-    public static BatchingRosters rosters(ApplicationContext application, String kind) {
+    public static Rosters rosters(ApplicationContext application, String kind) {
         return engine(application).kind(kind).rosters();
     }
 

@@ -4,7 +4,7 @@ import dev.dispatch.engine.Engine;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.InstanceBuilder;
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.worker.Worker;
 import java.util.Map;
 import java.util.Objects;
@@ -30,8 +30,7 @@ public class UnstartedApplication {
     public static InstanceBuilder in(DispatchExtension dispatch) {
         return dispatch.applicationWithoutCluster(UnstartedApplication.class)
                 .properties(
-                        "logging.level.dev.dispatch.grid.settings=warn",
-                        "logging.level.dev.dispatch.worker.Workers=warn");
+                        "logging.level.dev.dispatch.settings=warn", "logging.level.dev.dispatch.worker.Workers=warn");
     }
 
     public static SpringApplicationBuilder in(DispatchExtension dispatch, Map<String, Object> variables) {

@@ -9,11 +9,11 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.call.FollowUpDelivery.Progress;
 import dev.dispatch.engine.cluster.protocol.FollowUpCommand;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.testkit.ManualClock;
 import dev.dispatch.engine.testkit.ManualRoster;
-import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;

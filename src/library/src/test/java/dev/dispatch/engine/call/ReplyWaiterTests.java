@@ -9,12 +9,12 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.FakeCluster;
 import dev.dispatch.engine.cluster.ReplicatingClient;
+import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.engine.cluster.protocol.MessageCommand.CallProgress;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.turn.pool.CallerLimit;
-import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.testing.TestSettings;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;

@@ -13,19 +13,19 @@ import dev.dispatch.engine.cluster.heap.HeapUsage;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
 import dev.dispatch.engine.cluster.protocol.OwnerClocks;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.instances.Gate;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.instances.PermitSource;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.cluster.Gate;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.cluster.PermitSource;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.RosterId;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.AbstractMap.SimpleEntry;
@@ -52,10 +52,10 @@ public final class FakeCluster {
     public static final RosterId ROSTER = new RosterId("counters", 0);
     public static final UUID PROCESS = new UUID(1, 1);
 
-    public final BatchingRosters rosters = mock();
+    public final Rosters rosters = mock();
     public final Instances instances = mock();
     public final Acknowledgments acknowledgments = new Acknowledgments(PROCESS, (caller, all) -> {});
-    public final Map.Entry<Integer, @Nullable Roster> entry = new SimpleEntry<>(ROSTER.key(), null);
+    public final Map.Entry<Integer, @Nullable WorkerRoster> entry = new SimpleEntry<>(ROSTER.key(), null);
 
     /** All commands and queries so far. */
     public final List<Object> received = new ArrayList<>();
@@ -96,7 +96,7 @@ public final class FakeCluster {
     }
 
     public static RosterCommand<Integer> enlistCommand(String name) {
-        NewWorker worker = new NewWorker(name, new byte[] {'1'}, WorkerEntry.Deadline.planned(Roster.NEVER, 1));
+        NewWorker worker = new NewWorker(name, new byte[] {'1'}, WorkerEntry.Deadline.planned(WorkerSnapshot.NEVER, 1));
         return new WorkerCommand.EnlistWorkers(UUID.randomUUID(), NewWorkers.of(List.of(worker)), 1);
     }
 
@@ -108,7 +108,7 @@ public final class FakeCluster {
     }
 
     public WorkerRoster roster() {
-        return (WorkerRoster) Objects.requireNonNull(entry.getValue());
+        return Objects.requireNonNull(entry.getValue());
     }
 
     public long nanos() {
@@ -139,7 +139,7 @@ public final class FakeCluster {
         delayedAnswers.clear();
     }
 
-    private CompletableFuture<Object> submit(EntryProcessor<Integer, Roster, ?> command) {
+    private CompletableFuture<Object> submit(EntryProcessor<Integer, WorkerRoster, ?> command) {
         received.add(command);
         if (command instanceof HazelcastInstanceAware aware) {
             aware.setHazelcastInstance(member);

@@ -12,21 +12,20 @@ import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.registry.RosterClient;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.testing.TestSettings;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.List;
@@ -152,7 +151,7 @@ class ReplicatingClientTests {
 
         assertThat(answer).isEqualTo(CommandHandler.UpdateResult.OUTDATED.ordinal());
         @SuppressWarnings("unchecked") // all operations are on rosters
-        var sent = (EntryProcessor<Integer, Roster, ?>) cluster.received.get(cluster.received.size() - 1);
+        var sent = (EntryProcessor<Integer, WorkerRoster, ?>) cluster.received.get(cluster.received.size() - 1);
         Objects.requireNonNull(sent.getBackupProcessor()).process(Map.entry(0, backup));
 
         assertThat(backup.find("Ada")).isEqualTo(read);
@@ -195,7 +194,7 @@ class ReplicatingClientTests {
         assertThat(findOnce()).isCompletedExceptionally();
     }
 
-    private CompletableFuture<Roster.Slice> findOnce() {
+    private CompletableFuture<Slice> findOnce() {
         return client("memory", null).queryOnce(FakeCluster.ROSTER.key(), new RosterQuery.FindWorkers(List.of("Ada")));
     }
 

@@ -4,13 +4,11 @@ import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.RosterClient;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.TestWorkers;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -66,7 +64,7 @@ class RosterClientTests {
         }
 
         @Override
-        public CompletableFuture<Roster.Slice> queryOnce(int key, RosterQuery<Roster.Slice> query) {
+        public CompletableFuture<Slice> queryOnce(int key, RosterQuery<Slice> query) {
             return isFailingOver
                     ? CompletableFuture.failedFuture(new WorkersUnavailableException("Not loaded", null))
                     : CompletableFuture.completedFuture(run(key, query));
@@ -74,8 +72,7 @@ class RosterClientTests {
 
         private <R> R run(int key, RosterQuery<R> query) {
             R answer = query.run(rosters.get(key));
-            workersRead +=
-                    answer instanceof Roster.Slice slice ? slice.workers().size() : 0;
+            workersRead += answer instanceof Slice slice ? slice.workers().size() : 0;
             return answer;
         }
 

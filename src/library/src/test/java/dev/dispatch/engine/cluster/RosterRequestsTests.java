@@ -4,10 +4,9 @@ import static dev.dispatch.engine.cluster.FakeCluster.ROSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.Mark;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.store.ServedRosters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

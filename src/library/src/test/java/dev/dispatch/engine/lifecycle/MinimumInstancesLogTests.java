@@ -5,10 +5,10 @@ import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.grid.cluster.Gate;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.PermitSource;
+import dev.dispatch.engine.instances.Gate;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.instances.PermitSource;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;

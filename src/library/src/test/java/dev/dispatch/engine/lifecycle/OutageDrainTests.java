@@ -7,12 +7,12 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.heap.HeapBudget;
 import dev.dispatch.engine.cluster.heap.HeapUsage;
+import dev.dispatch.engine.instances.Drain;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.overview.Overview;
-import dev.dispatch.engine.store.CommitStatus;
-import dev.dispatch.grid.cluster.Drain;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.engine.store.StoreStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OutageDrainTests {
-    private final CommitStatus store = mock();
+    private final StoreStatus store = mock();
     private final Overview overview = mock();
     private final Drain drain = mock();
     private long used;

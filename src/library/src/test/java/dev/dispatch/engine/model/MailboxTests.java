@@ -8,6 +8,11 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.roster.OutboxReceipt;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.Sender;
+import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.LoadCause;
@@ -23,12 +28,6 @@ import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
-import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.Placement;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSelection;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -45,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MailboxTests {
 
     private static final long HOURS = 7_200_000;
-    private static final Deadline NEVER = Deadline.planned(Roster.NEVER, 1);
+    private static final Deadline NEVER = Deadline.planned(WorkerSnapshot.NEVER, 1);
     private static final NewWorker ADA = new NewWorker("Ada", new byte[0], NEVER);
 
     private WorkerRoster roster = new WorkerRoster();
@@ -89,7 +88,7 @@ class MailboxTests {
     private List<WorkerSnapshot> exchange(int limit, TurnResult... results) {
         Exchange.Request request = Exchange.Request.of(
                 Set.of(process), limit, Exchange.Request.Option.TAKES_SUSPECT, Exchange.Request.Option.AWAITS_COMMANDS);
-        Placement here = new Placement(process, "", Instant.ofEpochMilli(now));
+        Sender here = new Sender(process, Instant.ofEpochMilli(now));
         nextToken += 2;
         return roster.exchange(new Exchange(
                         here, process, "", request, nextToken, TurnResults.of(List.of(results)), new long[0], 0))
@@ -330,7 +329,7 @@ class MailboxTests {
         roster = copy();
 
         commit(earlierSaveCommitsLate ? earlier : without);
-        roster.saveLog().retryRejected(roster);
+        roster.retryRejected();
 
         assertThat(checkpoint().mail().followUps()).hasSize(earlierSaveCommitsLate ? 0 : 1);
     }
@@ -345,7 +344,7 @@ class MailboxTests {
         roster.saveLog().reject(List.of(new RejectedWorker("Ada", "too long")));
         RosterCheckpoint without = checkpoint();
         commit(without);
-        roster.saveLog().retryRejected(roster);
+        roster.retryRejected();
 
         assertThat(without.receipts()).isEmpty();
         assertThat(checkpoint().receipts()).containsExactly(row);
@@ -393,8 +392,8 @@ class MailboxTests {
     void storedRetryDoesNotWaitForTheClockOfAFormerOwner() {
         long ahead = now + 3_600_000;
         Message message = new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, ahead, null, null);
-        roster.restore(
-                new WorkerSnapshot("Ada", new WorkerEntry(new byte[0], NEVER, ahead), 1, 0, Roster.NEVER, 0, null));
+        roster.restore(new WorkerSnapshot(
+                "Ada", new WorkerEntry(new byte[0], NEVER, ahead), 1, 0, WorkerSnapshot.NEVER, 0, null));
         roster.mail()
                 .restore(new Envelope(message, 1, Envelope.Status.WAITING, ahead).failed("No", ahead + 500, ahead));
 
@@ -447,7 +446,7 @@ class MailboxTests {
                         0,
                         null));
         now -= millis;
-        roster = Roster.merge(other, copy());
+        roster = WorkerRoster.merge(other, copy());
     }
 
     /** A side that seems behind may just have been idle, so its retry keeps its time. */
@@ -476,7 +475,7 @@ class MailboxTests {
         roster.setTime(now + step, 0);
         now -= 2 * HOURS;
 
-        roster = Roster.merge(new WorkerRoster(), roster);
+        roster = WorkerRoster.merge(new WorkerRoster(), roster);
 
         assertThat(exchange(1)).isEmpty();
         now += 1_000;
@@ -537,7 +536,7 @@ class MailboxTests {
         roster = other;
         send("c");
 
-        roster = Roster.merge(one, other);
+        roster = WorkerRoster.merge(one, other);
 
         assertThat(waiting()).containsExactlyInAnyOrder("a", "b", "c").startsWith("a");
     }
@@ -578,7 +577,7 @@ class MailboxTests {
         WorkerRoster other = copy();
         handle();
 
-        roster = Roster.merge(other, roster);
+        roster = WorkerRoster.merge(other, roster);
 
         assertThat(waiting()).containsExactly("b");
         assertThat(deadLetters()).containsExactly("a");

@@ -2,10 +2,9 @@ package dev.dispatch.engine.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.model.roster.NameIndex;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.NameIndex;
-import dev.dispatch.grid.roster.WorkerColumns;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +21,7 @@ class NameIndexTests {
     @RepeatedTest(20)
     void indexAgreesWithMapAfterRandomChanges(RepetitionInfo repetition) {
         SplittableRandom random = new SplittableRandom(repetition.getCurrentRepetition());
-        WorkerColumns workers = new EntryColumns(new TurnLoopNotifier());
+        EntryColumns workers = new EntryColumns(new TurnLoopNotifier());
         Map<String, Long> expected = new HashMap<>();
         List<String> alive = new ArrayList<>();
         for (long step = 0; step < 5_000; step++) {
@@ -49,7 +48,7 @@ class NameIndexTests {
 
     @Test
     void columnsAndIndexShrinkWithWorkers() {
-        WorkerColumns workers = new EntryColumns(new TurnLoopNotifier());
+        EntryColumns workers = new EntryColumns(new TurnLoopNotifier());
         for (int i = 0; i < 10_000; i++) {
             workers.add(worker("Worker " + i, i));
         }
@@ -72,7 +71,7 @@ class NameIndexTests {
     }
 
     /** The slots that the columns and the index have room for together. */
-    private static int capacity(WorkerColumns workers) {
+    private static int capacity(EntryColumns workers) {
         Object index = Objects.requireNonNull(ReflectionTestUtils.getField(workers, "index"));
         int[] slots = (int[]) Objects.requireNonNull(ReflectionTestUtils.getField(index, "entries"));
         return workers.name.length + slots.length;

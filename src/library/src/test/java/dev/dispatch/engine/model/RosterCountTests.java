@@ -7,6 +7,9 @@ import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.roster.Sender;
+import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -18,9 +21,6 @@ import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
-import dev.dispatch.grid.roster.Placement;
-import dev.dispatch.grid.roster.WorkerSelection;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
@@ -89,7 +89,7 @@ class RosterCountTests {
                 otherSide = roster;
                 roster = WorkerRoster.of(roster.snapshot(), roster.extras());
             }
-            case 10 -> roster = (WorkerRoster) otherSide.mergedWith(roster);
+            case 10 -> roster = WorkerRoster.merge(otherSide, roster);
             default -> exchange();
         }
     }
@@ -110,7 +110,7 @@ class RosterCountTests {
 
     private void exchange() {
         Exchange.Request request = Exchange.Request.of(Set.of(PROCESS), 3, Option.TAKES_SUSPECT);
-        Placement here = new Placement(PROCESS, "", Instant.ofEpochMilli(now));
+        Sender here = new Sender(PROCESS, Instant.ofEpochMilli(now));
         TurnResults results = TurnResults.of(running.stream().map(this::result).toList());
         nextToken += 4;
         running = roster.exchange(new Exchange(here, PROCESS, "", request, nextToken, results, new long[0], 0))

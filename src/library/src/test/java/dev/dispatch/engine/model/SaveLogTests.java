@@ -3,6 +3,8 @@ package dev.dispatch.engine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.SaveLog.Comparison;
+import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -10,8 +12,6 @@ import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.WorkerSelection;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -133,7 +133,7 @@ class SaveLogTests {
                 .containsExactly("Ada (too long)", "");
 
         WorkerRoster backup = backup();
-        backup.saveLog().retryRejected(backup);
+        backup.retryRejected();
         assertThat(checkpoint(backup).workers())
                 .extracting(WorkerSnapshot::name)
                 .containsExactly("Ada");

@@ -3,15 +3,16 @@ package dev.dispatch.engine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import org.junit.jupiter.api.Test;
 
 class WorkerLifecycleTests {
     private final EntryColumns workers = new EntryColumns(new TurnLoopNotifier());
+    private final ChangeTracker changes = new ChangeTracker(workers, null);
     private final WorkerLifecycle lifecycle =
-            new WorkerLifecycle(new WorkerRoster(), workers, new ChangeTracker(workers, null));
+            new WorkerLifecycle(new Population(workers, changes, new RosterStatistics(workers)), workers, changes);
 
     @Test
     void eventThatThePhaseDoesNotAllowChangesNothing() {

@@ -2,15 +2,12 @@ package dev.dispatch.engine.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.Tombstone;
-import dev.dispatch.grid.roster.WorkerLookupResult;
-import dev.dispatch.grid.roster.WorkerSelection;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -46,8 +43,8 @@ class WorkerMergeTests {
                         Deadline.planned(NOW, 1),
                         NOW); // is outdated
 
-        assertThat(Roster.merge(held, withAda()).nextDueAt())
-                .isEqualTo(Roster.merge(withAda(), held).nextDueAt());
+        assertThat(WorkerRoster.merge(held, withAda()).nextDueAt())
+                .isEqualTo(WorkerRoster.merge(withAda(), held).nextDueAt());
     }
 
     private static WorkerRoster withoutAda() {
@@ -59,13 +56,13 @@ class WorkerMergeTests {
         return roster;
     }
 
-    private static String ada(Roster roster) {
+    private static String ada(WorkerRoster roster) {
         WorkerSnapshot ada = roster.find("Ada");
         return ada == null ? "gone" : WorkerEntry.of(ada).paused() ? "paused" : "running";
     }
 
     private static List<String> adaInBothOrders(WorkerRoster a, WorkerRoster b) {
-        return List.of(ada(Roster.merge(a, b)), ada(Roster.merge(b, a)));
+        return List.of(ada(WorkerRoster.merge(a, b)), ada(WorkerRoster.merge(b, a)));
     }
 
     private static WorkerRoster copy(WorkerRoster roster) {
@@ -92,7 +89,9 @@ class WorkerMergeTests {
         WorkerRoster other = copy(side);
         side.terminate(UUID.randomUUID(), WorkerSelection.matching("ends"), now + 120_001);
 
-        assertThat(Roster.merge(other, copy(side)).names()).hasSize(1_000).allMatch(name -> name.startsWith("stays"));
+        assertThat(WorkerRoster.merge(other, copy(side)).names())
+                .hasSize(1_000)
+                .allMatch(name -> name.startsWith("stays"));
         assertThat(side.bookkeepingBytes()).isLessThanOrEqualTo(65_536 * 18 + 4 * 27); // with four commands
     }
 
@@ -113,7 +112,7 @@ class WorkerMergeTests {
 
         enlist(side, Stream.of("Eve"), NOW + 3_780_000);
 
-        assertThat(side.lookUp("Ada")).isEqualTo(WorkerLookupResult.UNKNOWN);
-        assertThat(side.lookUp("Bob").tombstone()).returns(NOW + 1_800_000, Tombstone::enlistedAt);
+        assertThat(side.lastEndedEnlistment("Ada")).isEqualTo(Long.MIN_VALUE);
+        assertThat(side.lastEndedEnlistment("Bob")).isEqualTo(NOW + 1_800_000);
     }
 }

@@ -7,6 +7,10 @@ import dev.dispatch.engine.model.CommandHandler.UpdateResult;
 import dev.dispatch.engine.model.history.Activity;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.history.RosterOverview;
+import dev.dispatch.engine.model.roster.OutboxReceipt;
+import dev.dispatch.engine.model.roster.Sender;
+import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Answer;
 import dev.dispatch.engine.model.value.LoadCause;
@@ -19,12 +23,6 @@ import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
-import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.Placement;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.Tombstone;
-import dev.dispatch.grid.roster.WorkerSelection;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -94,7 +92,7 @@ class WorkerRosterTests {
     }
 
     private Answer exchange(UUID process, int limit, List<TurnResult> results, long... running) {
-        Placement here = new Placement(process, "", Instant.ofEpochMilli(now));
+        Sender here = new Sender(process, Instant.ofEpochMilli(now));
         Answer answer = roster.exchange(
                 new Exchange(
                         here,
@@ -186,7 +184,7 @@ class WorkerRosterTests {
                 .recentlyEnded("ad")
                 .get(0);
 
-        assertThat(ended.cause()).isEqualTo(Tombstone.Cause.FALLEN);
+        assertThat(ended.cause()).isEqualTo(WorkerSnapshot.Cause.FALLEN);
         assertThat(WorkerEntry.of(ended).state()).isEqualTo(state("sent"));
         assertThat(History.write(WorkerEntry.of(ended).history()))
                 .isEqualTo(
@@ -242,7 +240,7 @@ class WorkerRosterTests {
         enlist("Ada", "Bob", "Cid");
         now = 150_000;
         WorkerSnapshot first = exchange(GOTHAM, 1, List.of()).due().get(0);
-        exchange(GOTHAM, 0, List.of(success(first.name(), token(first), "done", Roster.NEVER)));
+        exchange(GOTHAM, 0, List.of(success(first.name(), token(first), "done", WorkerSnapshot.NEVER)));
 
         for (int look = 0; look < 2; look++) { // a look changes nothing
             assertThat(RosterOverview.minutes(List.of(roster.overview(now)), now)
@@ -280,7 +278,7 @@ class WorkerRosterTests {
         WorkerRoster copy = WorkerRoster.of(roster.snapshot(), roster.extras());
         assertThat(copy.isServedBy(GOTHAM)).isFalse();
 
-        roster = Roster.merge(roster, copy);
+        roster = WorkerRoster.merge(roster, copy);
 
         assertThat(heard).containsExactly("replaced");
         assertThat(roster.isServedBy(GOTHAM)).isFalse();
@@ -407,10 +405,10 @@ class WorkerRosterTests {
         assertThat(exchange(GOTHAM, 10, List.of(), token).due()).isEmpty();
 
         turnKeys.put(token + 7, entry("Ada").runningAttempt().turnKey()); // only the token is wrong
-        exchange(GOTHAM, 10, List.of(success("Ada", token + 7, "forged", Roster.NEVER)), token);
+        exchange(GOTHAM, 10, List.of(success("Ada", token + 7, "forged", WorkerSnapshot.NEVER)), token);
         assertThat(stateOf("Ada")).isEqualTo("new");
-        exchange(GOTHAM, 10, List.of(success("Ada", token, "done", Roster.NEVER)));
-        exchange(GOTHAM, 10, List.of(success("Ada", token, "again", Roster.NEVER)));
+        exchange(GOTHAM, 10, List.of(success("Ada", token, "done", WorkerSnapshot.NEVER)));
+        exchange(GOTHAM, 10, List.of(success("Ada", token, "again", WorkerSnapshot.NEVER)));
         assertThat(stateOf("Ada")).isEqualTo("done");
         assertThat(roster.find("Ada")).returns(1, WorkerSnapshot::turns);
     }
@@ -421,7 +419,7 @@ class WorkerRosterTests {
         WorkerRoster backup = copy();
         update("Ada", "updated");
         long token = begin(GOTHAM);
-        TurnResult ofOwner = success("Ada", token, "done", Roster.NEVER);
+        TurnResult ofOwner = success("Ada", token, "done", WorkerSnapshot.NEVER);
 
         roster = backup;
         nextToken = token;
@@ -464,7 +462,7 @@ class WorkerRosterTests {
         Answer answer = exchange(GOTHAM, 0, List.of(), frozen);
         assertThat(answer.revoked()).containsExactly(frozen);
         exchange(GOTHAM, 0, List.of(success("Ada", frozen, "stale", now)));
-        exchange(METROPOLIS, 10, List.of(success("Ada", token, "done", Roster.NEVER)));
+        exchange(METROPOLIS, 10, List.of(success("Ada", token, "done", WorkerSnapshot.NEVER)));
         assertThat(stateOf("Ada")).isEqualTo("done");
     }
 
@@ -575,7 +573,7 @@ class WorkerRosterTests {
         enlist("Ada");
         long token = begin(GOTHAM);
         roster.commands().control(UUID.randomUUID(), WorkerSelection.matching("ada"), Control.RUN, now);
-        assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", Roster.NEVER)))
+        assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", WorkerSnapshot.NEVER)))
                         .due())
                 .hasSize(1);
     }
@@ -606,11 +604,11 @@ class WorkerRosterTests {
                     0,
                     exchange(GOTHAM, 10, List.of()).due().stream()
                             .filter(due -> side == other || due.name().equals("Bob"))
-                            .map(due -> success(due.name(), token(due), "at " + now, Roster.NEVER))
+                            .map(due -> success(due.name(), token(due), "at " + now, WorkerSnapshot.NEVER))
                             .toList());
         }
-        for (WorkerRoster merged : List.of(Roster.merge(first, other), Roster.merge(other, first))) {
-            roster = Roster.merge(merged, other);
+        for (WorkerRoster merged : List.of(WorkerRoster.merge(first, other), WorkerRoster.merge(other, first))) {
+            roster = WorkerRoster.merge(merged, other);
             assertThat(stateOf("Ada")).isEqualTo("at 1002");
             assertThat(stateOf("Bob")).isEqualTo("at 1002");
             assertThat(Objects.requireNonNull(roster.find("Bob")).turns()).isEqualTo(1);
@@ -743,7 +741,7 @@ class WorkerRosterTests {
             update("Bob", "smaller");
         }
 
-        for (WorkerRoster merged : List.of(Roster.merge(larger, smaller), Roster.merge(smaller, larger))) {
+        for (WorkerRoster merged : List.of(WorkerRoster.merge(larger, smaller), WorkerRoster.merge(smaller, larger))) {
             roster = merged;
             assertThat(stateOf("Ada")).isEqualTo("larger");
             assertThat(stateOf("Bob")).isEqualTo("smaller");
@@ -760,7 +758,7 @@ class WorkerRosterTests {
             roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), now);
             enlist("Ada");
         }
-        roster = Roster.merge(larger, roster);
+        roster = WorkerRoster.merge(larger, roster);
         roster = copy();
 
         assertThat(roster.nextDueAt()).isEqualTo(now);
@@ -873,7 +871,7 @@ class WorkerRosterTests {
         assertThat(roster.find("Ada")).returns(now, WorkerSnapshot::nextTurnAt);
         processes = Set.of(GOTHAM);
 
-        exchange(GOTHAM, 0, List.of(success("Ada", begin(GOTHAM), "done", Roster.NEVER)));
+        exchange(GOTHAM, 0, List.of(success("Ada", begin(GOTHAM), "done", WorkerSnapshot.NEVER)));
 
         begin(GOTHAM);
     }

@@ -11,9 +11,9 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.cluster.impl.MemberImpl;
 import com.hazelcast.version.MemberVersion;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.overview.Overview.Departure;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.Workers;
 import java.net.InetAddress;
@@ -65,7 +65,7 @@ class DeparturesTests {
 
     private void remove(String name, Instance.State state) {
         UUID id = UUID.randomUUID();
-        when(instances.status(id)).thenReturn(Optional.of(new Instance.Plain(id, name, state, false, now, 0)));
+        when(instances.status(id)).thenReturn(Optional.of(new Instance(id, name, state, false, now, 0)));
         Member member =
                 new MemberImpl(new Address(InetAddress.getLoopbackAddress(), 5701), MemberVersion.UNKNOWN, false, id);
         departures.memberRemoved(

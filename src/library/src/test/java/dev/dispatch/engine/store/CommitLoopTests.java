@@ -13,24 +13,23 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.FakeCluster;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.metrics.Meters;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.outbox.ApplyOutbox;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.tables.SimulatedRows;
 import dev.dispatch.engine.store.tables.SimulatedTable;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.metrics.Meters;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.store.StoreLoop;
+import dev.dispatch.settings.DispatchProperties;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -53,8 +52,8 @@ class CommitLoopTests {
 
     private final FakeCluster cluster = new FakeCluster();
     private final SimulatedRows rows = new SimulatedRows();
-    private final CommitStatus status =
-            new CommitStatus(Meters.NONE, DispatchProperties.Acknowledge.PREFER_STORED, cluster::nanos);
+    private final StoreStatus status =
+            new StoreStatus(Meters.NONE, DispatchProperties.Acknowledge.PREFER_STORED, cluster::nanos);
     private final OutboxRelay relay = mock();
     private final InstantSource clock = () -> Instant.ofEpochMilli(cluster.millis);
     private CommitLoop loop = loop(relay);
@@ -308,7 +307,7 @@ class CommitLoopTests {
         enlist("Ada");
         review();
         enlist("Bob");
-        assertThat(loop.step(true)).isNotEqualTo(StoreLoop.DONE);
+        assertThat(loop.step(true)).isNotEqualTo(CommitLoop.DONE);
 
         rows.workers.clear();
         finishShutdown();
@@ -322,7 +321,7 @@ class CommitLoopTests {
         enlist("Ada");
         loop.requestSave(ROSTER.kind(), ROSTER.key());
 
-        assertThat(loop.step(true)).isNotEqualTo(StoreLoop.DONE);
+        assertThat(loop.step(true)).isNotEqualTo(CommitLoop.DONE);
 
         assertThat(rows.workers).containsOnlyKeys("Ada");
     }
@@ -366,7 +365,7 @@ class CommitLoopTests {
         loop.step(true);
         enlist("Bob");
 
-        assertThat(loop.step(true)).isEqualTo(StoreLoop.DONE);
+        assertThat(loop.step(true)).isEqualTo(CommitLoop.DONE);
         assertThat(rows.workers).containsKey("Ada");
     }
 
@@ -434,7 +433,7 @@ class CommitLoopTests {
     }
 
     private void finishShutdown() {
-        for (int steps = 0; loop.step(true) != StoreLoop.DONE; steps++) {
+        for (int steps = 0; loop.step(true) != CommitLoop.DONE; steps++) {
             assertThat(steps).isLessThan(10);
         }
     }

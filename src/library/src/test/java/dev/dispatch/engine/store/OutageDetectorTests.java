@@ -7,8 +7,8 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoInteractions;
 
-import dev.dispatch.grid.metrics.Meters;
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.engine.metrics.Meters;
+import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.testing.LoggedWarnings;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -30,10 +30,10 @@ class OutageDetectorTests {
     final LoggedWarnings warnings = new LoggedWarnings(OutageDetector.class);
 
     @RegisterExtension
-    final LoggedWarnings statusWarnings = new LoggedWarnings(CommitStatus.class);
+    final LoggedWarnings statusWarnings = new LoggedWarnings(StoreStatus.class);
 
     private long seconds;
-    private final CommitStatus status = new CommitStatus(
+    private final StoreStatus status = new StoreStatus(
             Meters.NONE, DispatchProperties.Acknowledge.PREFER_STORED, () -> TimeUnit.SECONDS.toNanos(seconds));
     private final OutageDetector outages = status.outages;
 

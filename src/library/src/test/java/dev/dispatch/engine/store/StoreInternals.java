@@ -1,11 +1,11 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.store.tables.OpenStores;
 import dev.dispatch.engine.store.tables.WorkerSchema;
 import dev.dispatch.engine.store.tables.WorkerTable;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.pool.ApplicationDatabase;
 import java.util.List;
 
 /** Gives tests of whole applications access to the package-private parts of this package. */

@@ -2,11 +2,11 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.SaveLog;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.Mark;
-import dev.dispatch.grid.metrics.Meters;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
+import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,7 +27,7 @@ class TurnSaveRateTests {
     void busyWorkersAreSavedAsOftenAsTheRateAllows(
             int workers, long stateBytes, int savesInAMinute, boolean isThinned) {
         AtomicLong nanos = new AtomicLong();
-        CommitStatus status = new CommitStatus(Meters.NONE, Acknowledge.PREFER_STORED, () -> 0);
+        StoreStatus status = new StoreStatus(Meters.NONE, Acknowledge.PREFER_STORED, () -> 0);
         TurnSaveRate rate = new TurnSaveRate(status, nanos::get);
         SaveLog.Summary summary = new SaveLog.Summary(1, Mark.NONE, 0, 0, false, 0, 0, workers, workers * stateBytes);
 

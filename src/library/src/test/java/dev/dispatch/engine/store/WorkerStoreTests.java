@@ -13,10 +13,19 @@ import static org.mockito.Mockito.withSettings;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.FakeCluster;
+import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
+import dev.dispatch.engine.instances.Gate;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.instances.PermitSource;
+import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.Sender;
+import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -26,27 +35,15 @@ import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.dialect.Dialects;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.tables.Checkpoints;
 import dev.dispatch.engine.store.tables.EndedWorkerCleanup;
 import dev.dispatch.engine.store.tables.StoreConnections;
 import dev.dispatch.engine.store.tables.WorkerSchema;
 import dev.dispatch.engine.store.tables.WorkerTable;
-import dev.dispatch.grid.cluster.Gate;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.PermitSource;
-import dev.dispatch.grid.metrics.Meters;
-import dev.dispatch.grid.roster.Placement;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSelection;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.dialect.Dialects;
-import dev.dispatch.grid.store.StoreLoop;
-import dev.dispatch.grid.store.StoreStatus;
+import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.testing.TestSettings;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -92,7 +89,7 @@ class WorkerStoreTests {
     private static final UUID HERE = new UUID(0, 1);
     private static final long LONG_AGO = 1_000;
 
-    private final Map<RosterId, Roster> cluster = new ConcurrentHashMap<>();
+    private final Map<RosterId, WorkerRoster> cluster = new ConcurrentHashMap<>();
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
     /** Each is one statement, or one transaction. */
@@ -108,7 +105,7 @@ class WorkerStoreTests {
     /** The clock of {@link #loop}, whose steps the tests take themselves. */
     private final AtomicLong nanos = new AtomicLong(System.nanoTime());
 
-    private final CommitStatus status = new CommitStatus(Meters.NONE, Acknowledge.PREFER_STORED, nanos::get);
+    private final StoreStatus status = new StoreStatus(Meters.NONE, Acknowledge.PREFER_STORED, nanos::get);
     private final CommitLoop loop;
     private volatile Runnable onCommit = () -> {};
     private volatile CompletableFuture<Boolean> isConnected = completedFuture(true);
@@ -156,7 +153,7 @@ class WorkerStoreTests {
         assertThat(failures).isEmpty();
     }
 
-    private Map<String, BatchingRosters> kinds() {
+    private Map<String, Rosters> kinds() {
         return KINDS.stream().collect(Collectors.toMap(kind -> kind, this::rosters));
     }
 
@@ -171,7 +168,7 @@ class WorkerStoreTests {
     private void start() {
         HazelcastInstance member = mock();
         when(member.getUserContext()).thenReturn(new ConcurrentHashMap<>());
-        Map<String, BatchingRosters> kinds = kinds();
+        Map<String, Rosters> kinds = kinds();
         Map<String, OutboxRelay.Kind> relayed = new HashMap<>();
         Map<String, Duration> keepEnded = new HashMap<>();
         for (String kind : kinds.keySet()) {
@@ -204,12 +201,12 @@ class WorkerStoreTests {
                 InstantSource.system(),
                 nanoTime);
         created.serve(kinds());
-        created.open();
+        table.open();
         return created;
     }
 
-    private BatchingRosters rosters(String kind) {
-        BatchingRosters rosters = mock(BatchingRosters.class, withSettings().stubOnly());
+    private Rosters rosters(String kind) {
+        Rosters rosters = mock(Rosters.class, withSettings().stubOnly());
         when(rosters.own()).thenReturn(OWN);
         when(rosters.all()).thenReturn(IntStream.range(0, 54).boxed().collect(Collectors.toSet()));
         when(rosters.isServed()).thenReturn(true);
@@ -231,15 +228,15 @@ class WorkerStoreTests {
         return rosters;
     }
 
-    private @Nullable Object process(RosterId id, EntryProcessor<Integer, Roster, ?> command) {
-        Map.Entry<Integer, Roster> entry = new AbstractMap.SimpleEntry<>(id.key(), cluster.get(id));
+    private @Nullable Object process(RosterId id, EntryProcessor<Integer, WorkerRoster, ?> command) {
+        Map.Entry<Integer, WorkerRoster> entry = new AbstractMap.SimpleEntry<>(id.key(), cluster.get(id));
         Object answer = command.process(entry);
         cluster.compute(id, (key, before) -> entry.getValue());
         return answer;
     }
 
     private WorkerRoster roster(RosterId id) {
-        return (WorkerRoster) Objects.requireNonNull(cluster.get(id));
+        return Objects.requireNonNull(cluster.get(id));
     }
 
     /** Loads one empty roster without a loop. */
@@ -253,7 +250,7 @@ class WorkerStoreTests {
 
     private List<WorkerSnapshot> exchange(WorkerRoster roster, UUID home, int limit, List<TurnResult> results) {
         return roster.exchange(new Exchange(
-                        new Placement(home, "Gotham", Instant.EPOCH),
+                        new Sender(home, Instant.EPOCH),
                         home,
                         "web-1",
                         Exchange.Request.of(Set.of(home), limit),
@@ -309,7 +306,7 @@ class WorkerStoreTests {
     }
 
     private void saveRest() {
-        assertThat(IntStream.range(0, 5).anyMatch(step -> loop.step(true) == StoreLoop.DONE))
+        assertThat(IntStream.range(0, 5).anyMatch(step -> loop.step(true) == CommitLoop.DONE))
                 .isTrue();
     }
 
@@ -345,8 +342,7 @@ class WorkerStoreTests {
 
         assertThat(commits).hasValue(1);
         assertThat(living()).isEqualTo(7 * 53);
-        assertThat(cluster.values())
-                .noneMatch(roster -> ((WorkerRoster) roster).summary().needsSave());
+        assertThat(cluster.values()).noneMatch(roster -> roster.summary().needsSave());
     }
 
     @Test
@@ -409,7 +405,7 @@ class WorkerStoreTests {
         };
         last.start();
 
-        last.stop(() -> false);
+        last.stop();
 
         assertThat(Duration.ofNanos(nanos.get() - start)).hasSeconds(30);
         assertThat(sql.queryForList("SELECT DISTINCT state FROM dispatch_workers", String.class))

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.turn.limits.CallBudget;
-import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.Schedule;
 import java.time.Instant;
 import java.util.ArrayDeque;

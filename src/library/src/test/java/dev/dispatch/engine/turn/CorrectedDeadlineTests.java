@@ -9,13 +9,13 @@ import static org.mockito.ArgumentMatchers.anyMap;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.turn.deploy.ScheduleReview;
-import dev.dispatch.grid.registry.RosterClient;
-import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Workers;

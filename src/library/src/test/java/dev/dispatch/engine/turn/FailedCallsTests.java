@@ -3,10 +3,10 @@ package dev.dispatch.engine.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.turn.observation.KindMetrics;
-import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.worker.MessageRejectedException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

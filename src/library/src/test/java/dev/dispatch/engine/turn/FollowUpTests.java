@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.mockito.Mockito.mock;
 
 import dev.dispatch.engine.beans.TurnRollbackInterceptor;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.Roster;
 import dev.dispatch.worker.Schedule;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,9 +17,11 @@ class IdleWorkerTests {
     private final LoopFixture loop = new LoopFixture();
 
     private String reason() {
-        assertThat(loop.ada().nextTurnAt()).isEqualTo(Roster.NEVER);
+        assertThat(loop.ada().nextTurnAt()).isEqualTo(WorkerSnapshot.NEVER);
         WorkerEntry entry = WorkerEntry.of(loop.ada());
-        return loop.kind().scheduleOf(loop.ada()).explainNoTurn(entry.deadline(Roster.NEVER), entry.lastDueAt());
+        return loop.kind()
+                .scheduleOf(loop.ada())
+                .explainNoTurn(entry.deadline(WorkerSnapshot.NEVER), entry.lastDueAt());
     }
 
     private void run(Schedule before, Schedule afterTurn) {

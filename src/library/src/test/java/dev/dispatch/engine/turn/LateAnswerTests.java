@@ -3,8 +3,8 @@ package dev.dispatch.engine.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.CommandHandler;
+import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.value.Exchange;
-import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.Schedule;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,9 +7,9 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.protocol.Committer;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.roster.WorkerSelection;
-import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
+import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.worker.MessageRejectedException;
 import dev.dispatch.worker.Schedule;
 import java.time.Duration;

@@ -8,21 +8,21 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand.RescheduleWorkers;
+import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.turn.deploy.ScheduleReview;
 import dev.dispatch.engine.turn.observation.TracePropagator;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.registry.RosterClient;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.simulation.VirtualTime;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.MessageRejectedException;
@@ -148,7 +148,8 @@ class MessageTaskTests {
     @Test
     void messageWaitsWhileThisVersionCannotReadTheState(CapturedOutput output) {
         loop.settings.put("max-attempts", "1");
-        NewWorker ada = new NewWorker("Ada", "{}".getBytes(UTF_8), WorkerEntry.Deadline.planned(Roster.NEVER, 1));
+        NewWorker ada =
+                new NewWorker("Ada", "{}".getBytes(UTF_8), WorkerEntry.Deadline.planned(WorkerSnapshot.NEVER, 1));
         loop.roster.commands().enlist(UUID.randomUUID(), NewWorkers.of(List.of(ada)), loop.now);
         loop.send("a");
         loop.start();
@@ -281,7 +282,7 @@ class MessageTaskTests {
         loop.pass(500);
 
         assertThat(loop.state()).isEqualTo("Ta");
-        assertThat(loop.ada().nextTurnAt()).isEqualTo(Roster.NEVER);
+        assertThat(loop.ada().nextTurnAt()).isEqualTo(WorkerSnapshot.NEVER);
     }
 
     @Test

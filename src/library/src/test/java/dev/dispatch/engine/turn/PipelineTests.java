@@ -7,11 +7,11 @@ import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.model.roster.Sender;
+import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.Placement;
-import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.MessageRejectedException;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
@@ -339,7 +339,7 @@ class PipelineTests {
     void messagesThatWaitedDuringACrashRunOneByOneButNotAfterADeploy(boolean wasStopping, String expected) {
         send("abc");
         UUID lost = UUID.randomUUID();
-        Placement there = new Placement(lost, "", Instant.ofEpochMilli(loop.now));
+        Sender there = new Sender(lost, Instant.ofEpochMilli(loop.now));
         Exchange.Request request = Exchange.Request.of(Set.of(lost), 1);
         loop.roster.exchange(new Exchange(
                 there, lost, "", request, 1, TurnResults.of(List.of()), new long[0], 0, wasStopping, loop.now));

@@ -5,9 +5,9 @@ import static org.mockito.Mockito.mock;
 
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.Schedule;
 import java.time.Duration;
 import java.time.Instant;

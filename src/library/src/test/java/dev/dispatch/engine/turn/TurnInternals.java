@@ -2,7 +2,9 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.ClusterMonitor;
 import dev.dispatch.engine.cluster.ReplicatingClient;
+import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.StoredKeys;
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
@@ -11,8 +13,6 @@ import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.turn.deploy.ScheduleReview;
 import dev.dispatch.engine.turn.observation.KindMetrics;
 import dev.dispatch.engine.turn.observation.RosterEventListener;
-import dev.dispatch.grid.metrics.Meters;
-import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.worker.Turn;
 import java.time.InstantSource;
 import java.util.List;

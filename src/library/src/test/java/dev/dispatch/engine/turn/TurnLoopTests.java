@@ -21,10 +21,17 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.cluster.BatchingRosters;
 import dev.dispatch.engine.cluster.ReplicatingClient;
+import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.protocol.RosterQuery.SweepReport;
+import dev.dispatch.engine.instances.Gate;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.Sender;
+import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -41,14 +48,6 @@ import dev.dispatch.engine.turn.observation.KindMetrics;
 import dev.dispatch.engine.turn.pool.ApplicationPool;
 import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.engine.turn.pool.PoolLimit;
-import dev.dispatch.grid.cluster.Gate;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.registry.RosterQuery.SweepReport;
-import dev.dispatch.grid.roster.Placement;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSelection;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.simulation.VirtualTime;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Worker;
@@ -198,7 +197,7 @@ class TurnLoopTests {
     void loopAtRestSleepsUntilARosterWakesIt() {
         WorkerRoster roster = rosterOf(0);
         TurnLoop<String> loop =
-                loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(0, Roster.NEVER, true))));
+                loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(0, WorkerSnapshot.NEVER, true))));
         stepsIn(loop, 30_000);
         assertThat(stepsIn(loop, 60_000)).isLessThanOrEqualTo(12);
         AtomicBoolean isWoken = new AtomicBoolean();
@@ -260,7 +259,7 @@ class TurnLoopTests {
             return state;
         };
         TurnLoop<String> loop =
-                loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(1, Roster.NEVER, true))));
+                loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(1, WorkerSnapshot.NEVER, true))));
         stepsIn(loop, 5_000);
         clearInvocations(client.rosters());
 
@@ -299,7 +298,7 @@ class TurnLoopTests {
         WorkerRoster roster = rosterOf(1);
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
         Permit next = Permit.granted(2, 2);
-        BatchingRosters rosters = client.rosters();
+        Rosters rosters = client.rosters();
         doAnswer(call -> {
                     Exchange.Answer answer = roster.exchange(call.getArgument(1), call.getArgument(2));
                     permit = answer.due().isEmpty() || permit.equals(next) ? permit : Permit.PENDING;
@@ -468,7 +467,7 @@ class TurnLoopTests {
         assertThat(entries(first)).allMatch(entry -> entry.attempt() != null);
         boolean stays = fateOfRoster.equals("stays");
         WorkerRoster roster = stays ? first : WorkerRoster.of(first.snapshot(), first.extras());
-        BatchingRosters rosters = client.rosters();
+        Rosters rosters = client.rosters();
         doAnswer(call -> CompletableFuture.completedStage(roster.exchange(call.getArgument(1), call.getArgument(2))))
                 .when(rosters)
                 .exchange(eq(7), any(), any());
@@ -668,7 +667,7 @@ class TurnLoopTests {
 
     private List<WorkerSnapshot> takeOver(WorkerRoster roster, UUID process, Set<UUID> processes, long token) {
         Exchange.Request request = Exchange.Request.of(processes, 1, Option.TAKES_SUSPECT);
-        Placement here = new Placement(process, "", now);
+        Sender here = new Sender(process, now);
         return roster.exchange(
                         new Exchange(here, process, "web-2", request, token, TurnResults.of(List.of()), new long[0], 0))
                 .due();

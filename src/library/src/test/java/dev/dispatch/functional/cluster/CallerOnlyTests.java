@@ -8,13 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.overview.Overview;
 import dev.dispatch.fixtures.CounterApplication;
 import dev.dispatch.fixtures.CounterApplication.Add;
 import dev.dispatch.fixtures.CounterApplication.Counters;
 import dev.dispatch.fixtures.CounterApplication.Jobs;
 import dev.dispatch.fixtures.DispatchExtension;
-import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;

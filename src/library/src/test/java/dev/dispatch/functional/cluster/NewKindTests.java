@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.cluster.BatchingRosters;
+import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.fixtures.DeviceApplication;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.InstanceBuilder;
@@ -174,7 +174,7 @@ class NewKindTests {
         mails(first).enlist(MAILS);
         List<String> waiting = awaitShare(first);
         assertThat(mails(first).terminate(waiting.get(0))).isTrue();
-        BatchingRosters atOld = mailRosters(old);
+        Rosters atOld = mailRosters(old);
 
         first.close();
         await().until(() -> !atOld.isServed() && atOld.own().isEmpty());
@@ -206,7 +206,7 @@ class NewKindTests {
         ConfigurableApplicationContext next = startNew(mails -> mails.enlist(MAILS), STORE);
         await().until(() -> !sent.isEmpty()
                 && EngineInternals.member(next).getPartitionService().isClusterSafe());
-        BatchingRosters atOld = mailRosters(old);
+        Rosters atOld = mailRosters(old);
 
         MAILS.keySet().forEach(mails(next)::terminate);
         mails(next).enlist(Map.of("last", "draft"));
@@ -273,7 +273,7 @@ class NewKindTests {
                 STORE);
     }
 
-    private static BatchingRosters mailRosters(ConfigurableApplicationContext instance) {
+    private static Rosters mailRosters(ConfigurableApplicationContext instance) {
 
         // The wait can include the start of an application
         await().atMost(Duration.ofMinutes(3))

@@ -2,6 +2,8 @@ package dev.dispatch.functional.cluster;
 
 import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static dev.dispatch.worker.WorkerQuery.all;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
@@ -107,6 +109,20 @@ class QueriesInClusterTests {
                             .limit(SIZE)
                             .toList());
         }
+    }
+
+    @Test
+    void countsAndOwnersAgreeWithTheStatusOfEachWorker() {
+        enlistOnTwoInstances();
+
+        // Until the rebalance is over, workers move between the calls
+        await().untilAsserted(() -> {
+            List<Status<Order>> everything = orders.stream().toList();
+            assertThat(orders.countByInstance())
+                    .hasSize(2)
+                    .isEqualTo(everything.stream().collect(groupingBy(Status::instance, counting())));
+            assertThat(everything).allMatch(each -> each.instance().equals(orders.instanceOf(each.name())));
+        });
     }
 
     @Test

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.ScriptedJobs;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.fixtures.DeviceApplication;
 import dev.dispatch.fixtures.DeviceApplication.Device;
 import dev.dispatch.fixtures.DeviceApplication.Report;
@@ -15,8 +17,6 @@ import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.Wallets;
 import dev.dispatch.fixtures.Wallets.Deposit;
 import dev.dispatch.fixtures.Wallets.Wallet;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
 import dev.dispatch.testing.Slow;

@@ -3,7 +3,7 @@ package dev.dispatch.functional.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.boot.UnstartedApplication;
-import dev.dispatch.grid.settings.UnknownSettings;
+import dev.dispatch.settings.UnknownSettings;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.Workers;
 import jakarta.servlet.DispatcherType;

@@ -10,18 +10,15 @@ import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.Wallets;
 import dev.dispatch.fixtures.Wallets.Deposit;
 import dev.dispatch.fixtures.Wallets.Wallet;
+import dev.dispatch.testing.PrometheusQueries;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -237,15 +234,12 @@ class MessagesApiTests {
     }
 
     @Test
-    void alertsUseMetricsThatExist() throws IOException {
-        String rules = Files.readString(Path.of("deploy/observability/prometheus/worker-alerts.yml"));
+    void alertsUseMetricsThatExist() {
+        List<String> selectors = PrometheusQueries.ofWorkerRules(Path.of("deploy/observability/prometheus/alerts.yml"));
 
         assertThat(meters.scrape())
-                .contains(Pattern.compile("dispatch_\\w+")
-                        .matcher(rules)
-                        .results()
-                        .map(MatchResult::group)
-                        .toList());
+                .contains(
+                        selectors.stream().map(each -> each.split("\\{", 2)[0]).toList());
     }
 
     @ParameterizedTest

@@ -11,7 +11,7 @@ import dev.dispatch.fixtures.InstanceBuilder;
 import dev.dispatch.fixtures.ItemApplication;
 import dev.dispatch.fixtures.ItemApplication.Item;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;

@@ -7,12 +7,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.HookedApplication;
 import dev.dispatch.fixtures.InstanceBuilder;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.InstanceChangedEvent;

@@ -8,11 +8,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.partition.PartitionService;
 import dev.dispatch.engine.boot.EngineInternals;
+import dev.dispatch.engine.member.internals.HazelcastInternals;
 import dev.dispatch.fixtures.CounterApplication;
 import dev.dispatch.fixtures.CounterApplication.Add;
 import dev.dispatch.fixtures.CounterApplication.Counters;
 import dev.dispatch.fixtures.DispatchExtension;
-import dev.dispatch.grid.member.internals.HazelcastInternals;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.EngineInternals;
-import dev.dispatch.engine.cluster.BatchingRosters;
+import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.Slow;
@@ -444,14 +444,14 @@ class MessagesInClusterTests {
     }
 
     private static Stream<String> namesAt(ConfigurableApplicationContext instance, String owner, String prefix) {
-        BatchingRosters rosters = EngineInternals.rosters(instance, "texts");
+        Rosters rosters = EngineInternals.rosters(instance, "texts");
         return IntStream.range(0, 1_000)
                 .mapToObj(number -> prefix + number)
                 .filter(name -> rosters.ownerName(rosters.key(name)).equals(owner));
     }
 
     private static void awaitBalance(ConfigurableApplicationContext instance) {
-        BatchingRosters rosters = EngineInternals.rosters(instance, "texts");
+        Rosters rosters = EngineInternals.rosters(instance, "texts");
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> Math.abs(2 * rosters.own().size() - rosters.all().size()) <= 1
                         && EngineInternals.member(instance)

@@ -28,8 +28,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** The dashboard and the alert rules of the library, in a real Prometheus that scrapes two instances. */
 @Nightly
 class MonitoringTests {
-    private static final Path RULES = Path.of("deploy/observability/prometheus/worker-alerts.yml");
-    private static final Path DASHBOARD = Path.of("deploy/observability/grafana/workers.json");
+    private static final Path RULES = Path.of("deploy/observability/prometheus/alerts.yml");
+    private static final Path DASHBOARD = Path.of("deploy/observability/grafana/dashboards/workers.json");
     private static final Map<String, String> VARIABLES = Map.of("job", "shop", "kind", ".+", "__rate_interval", "5m");
     private static final Map<String, ?> JOB = Map.of(
             "job_name", "shop",
@@ -60,7 +60,7 @@ class MonitoringTests {
 
             failTurnsAndMessages(prometheus);
             prometheus.awaitData(PrometheusQueries.ofDashboard(DASHBOARD, VARIABLES));
-            prometheus.awaitData(PrometheusQueries.ofRules(RULES));
+            prometheus.awaitData(PrometheusQueries.ofWorkerRules(RULES));
             prometheus.awaitHealthyRules();
 
             interruptTheStore(prometheus);

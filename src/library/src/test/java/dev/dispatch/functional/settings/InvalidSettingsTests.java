@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dispatch.engine.boot.UnstartedApplication;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.ScriptedJobs;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.Slow;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.boot.UnstartedApplication;
 import dev.dispatch.fixtures.DispatchExtension;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.DispatchProperties.StoreType;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.DispatchProperties.StoreType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

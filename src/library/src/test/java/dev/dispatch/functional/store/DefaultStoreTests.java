@@ -11,7 +11,7 @@ import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.InstanceBuilder;
 import dev.dispatch.fixtures.ScriptedJobs;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.settings.DispatchProperties.Discovery;
+import dev.dispatch.settings.DispatchProperties.Discovery;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;

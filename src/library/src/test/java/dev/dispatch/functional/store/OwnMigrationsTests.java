@@ -10,7 +10,7 @@ import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.ItemApplication;
 import dev.dispatch.fixtures.ItemApplication.Item;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import java.nio.file.Path;

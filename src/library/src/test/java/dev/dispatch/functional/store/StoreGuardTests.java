@@ -9,7 +9,7 @@ import dev.dispatch.engine.store.StoreInternals;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.ItemApplication;
 import dev.dispatch.fixtures.ItemApplication.Item;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;

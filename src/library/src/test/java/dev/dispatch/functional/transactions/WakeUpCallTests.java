@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.member.PeerMessage;
 import dev.dispatch.engine.store.outbox.RelayNotifier.WakeUp;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.ItemApplication;
 import dev.dispatch.fixtures.ItemApplication.Item;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.member.PeerMessage;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import java.nio.file.Path;

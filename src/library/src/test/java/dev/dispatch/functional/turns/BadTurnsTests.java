@@ -57,7 +57,7 @@ class BadTurnsTests {
                         "dispatch_workers_failing{kind=\"jobs\"} 2.0",
                         "dispatch_workers_paused{kind=\"jobs\"} 1.0",
                         "dispatch_workers_turns_seconds_count{kind=\"jobs\",outcome=\"completed\"} 1");
-        for (String file : List.of("deploy/observability/prometheus/worker-alerts.yml", "docs/library/reference.md")) {
+        for (String file : List.of("deploy/observability/prometheus/alerts.yml", "docs/library/reference.md")) {
             assertThat(Pattern.compile("dispatch_workers_\\w+")
                             .matcher(Files.readString(Path.of(file)))
                             .results()

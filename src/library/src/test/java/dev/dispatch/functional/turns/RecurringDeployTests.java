@@ -266,7 +266,7 @@ class RecurringDeployTests {
                     }
                 })
                 .properties(
-                        "logging.level.dev.dispatch.grid.settings=warn",
+                        "logging.level.dev.dispatch.settings=warn",
                         "logging.level.dev.dispatch.worker.Workers=info",
                         "dispatch.store.type=application")
                 .run(settings);

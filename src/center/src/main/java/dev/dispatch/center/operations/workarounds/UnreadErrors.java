@@ -1,6 +1,5 @@
 package dev.dispatch.center.operations.workarounds;
 
-import dev.dispatch.grid.time.Daemons;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.Charset;
@@ -9,6 +8,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Does for standard error what {@link UnreadLog} does for the log. Libraries and the JDK write there during a shutdown,
@@ -27,8 +27,9 @@ final class UnreadErrors extends OutputStream {
 
     UnreadErrors(PrintStream target) {
         this.target = target;
-        this.writer = new ThreadPoolExecutor(
-                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(KEPT_WRITES), Daemons.named("standard-error-"));
+        CustomizableThreadFactory daemons = new CustomizableThreadFactory("standard-error-");
+        daemons.setDaemon(true);
+        this.writer = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(KEPT_WRITES), daemons);
         // The error to report may be that no thread can be started
         writer.prestartCoreThread();
     }

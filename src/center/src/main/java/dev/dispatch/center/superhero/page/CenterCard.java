@@ -2,9 +2,8 @@ package dev.dispatch.center.superhero.page;
 
 import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.settings.CountFormat;
-import dev.dispatch.center.superhero.page.history.HeroCount;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.settings.StoreLocation;
+import dev.dispatch.center.superhero.HeroCount;
+import dev.dispatch.settings.StoreLocation;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -37,17 +36,17 @@ record CenterCard(
         List<Center> present = from.centers().all();
         Set<UUID> unsafe = from.backups().unsafe();
         boolean stored = StoreLocation.of(from.properties()).isPresent();
-        Instant now = from.clusterClock().instant();
+        Instant now = from.clock().instant();
         long total = count.total();
         long holders = present.stream()
-                .filter(center -> center.state() != Instance.State.DRAINED)
+                .filter(center -> center.state() != Center.State.DRAINED)
                 .count();
         return from.centers().places().stream()
                 .map(place -> {
                     Center center = place.center();
                     boolean gone = place.vacant();
-                    boolean lost = center.state() == Instance.State.LOST;
-                    long heroes = count.byCenter().getOrDefault(center.id(), lost ? center.heroes() : 0L);
+                    boolean lost = center.state() == Center.State.LOST;
+                    long heroes = lost ? center.heroes() : count.at(center.city());
                     return new CenterCard(
                             center,
                             heroes,
@@ -55,10 +54,8 @@ record CenterCard(
                             gone
                                     ? null
                                     : Duration.between(center.startedAt(), now).truncatedTo(ChronoUnit.MINUTES),
-                            holders == 1 || center.state() == Instance.State.DRAINED ? "None" : backups(unsafe, center),
-                            from.centers().instances().successors(center.id()).stream()
-                                    .map(Instance::name)
-                                    .toList(),
+                            holders == 1 || center.state() == Center.State.DRAINED ? "None" : backups(unsafe, center),
+                            from.centers().successors(center),
                             stored);
                 })
                 .toList();
@@ -83,17 +80,17 @@ record CenterCard(
     }
 
     public boolean isLost() {
-        return center.state() == Instance.State.LOST;
+        return center.state() == Center.State.LOST;
     }
 
     /** Whether it reports metrics: a center that is joining or gone does not. */
     public boolean isRunning() {
-        return center.state() != Instance.State.JOINING && !isGone();
+        return center.state() != Center.State.JOINING && !isGone();
     }
 
     /** Whether a shutdown would leave no center with superheroes. */
     public boolean isLast() {
-        return heirs.isEmpty() && center.state() != Instance.State.DRAINED;
+        return heirs.isEmpty() && center.state() != Center.State.DRAINED;
     }
 
     public boolean isLinked() {
@@ -122,7 +119,7 @@ record CenterCard(
     /** What a shutdown or a drain would do. An estimate: partitions are spread evenly. */
     public String consequence() {
         String counted = CountFormat.superheroes(heroes);
-        if (center.state() == Instance.State.DRAINED) {
+        if (center.state() == Center.State.DRAINED) {
             return "This center is drained. It holds no superheroes.";
         }
         if (heirs.isEmpty()) {

@@ -1,8 +1,8 @@
 package dev.dispatch.center.superhero.page;
 
+import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.web.security.AllowedHosts;
-import dev.dispatch.grid.cluster.Instance;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.util.List;
@@ -18,7 +18,7 @@ record CenterLinks(Centers centers) {
     /** Links that the client of a request can follow. */
     List<Link> from(HttpServletRequest request) {
         return centers.all().stream()
-                .filter(center -> !center.self() && center.state() != Instance.State.LEAVING)
+                .filter(center -> !center.self() && center.state() != Center.State.LEAVING)
                 .filter(center -> !center.url().isEmpty())
                 .map(center -> new Link(
                         center.city(), reachable(center.url(), centers.self().url(), request.getServerName())))

@@ -2,13 +2,18 @@ package dev.dispatch.center.superhero.page;
 
 import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.cluster.Centers;
+import dev.dispatch.center.cluster.DrainRefusedException;
 import dev.dispatch.center.feed.AuditEntry.Action;
 import dev.dispatch.center.feed.ChangeAnnouncer;
+import dev.dispatch.center.settings.CenterTerms;
 import dev.dispatch.center.settings.CountFormat;
+import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.center.superhero.registry.Batches;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.superhero.registry.NameTakenException;
-import dev.dispatch.center.superhero.registry.PlannedTermination;
-import dev.dispatch.center.superhero.registry.PlannedTerminations;
+import dev.dispatch.center.superhero.registry.Selection;
+import dev.dispatch.center.superhero.registry.Termination;
+import dev.dispatch.center.superhero.registry.Terminations;
 import dev.dispatch.center.web.Cookies;
 import dev.dispatch.center.web.FlashMessage;
 import dev.dispatch.center.web.FormRedirect;
@@ -16,11 +21,8 @@ import dev.dispatch.center.web.FormResult;
 import dev.dispatch.center.web.HeroView;
 import dev.dispatch.center.web.Page;
 import dev.dispatch.center.web.RequestAuditor;
-import dev.dispatch.grid.cluster.DrainRefusedException;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.roster.WorkerName;
-import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
@@ -47,7 +49,8 @@ import org.springframework.web.servlet.ModelAndView;
 @Page
 record FormController(
         HeroRegistry registry,
-        PlannedTerminations terminations,
+        Batches batches,
+        Terminations terminations,
         Centers centers,
         CenterLinks links,
         TemplateRenderer templates,
@@ -61,7 +64,7 @@ record FormController(
     @PostMapping("/heroes")
     ResponseEntity<Void> create(
             @RequestParam(defaultValue = "") String name, @RequestParam(defaultValue = "") String count) {
-        return redirect(() -> enlist(WorkerName.withSpaces(name), count.strip()), name);
+        return redirect(() -> enlist(Workers.normalize(name), count.strip()), name);
     }
 
     /**
@@ -87,7 +90,7 @@ record FormController(
         boolean drain = action.equals("drain");
         return redirect(
                 () -> {
-                    centers.instances().control().setDrained(center, drain);
+                    centers.setDrained(center, drain);
                     audit.add(drain ? Action.CENTER_DRAINED : Action.CENTER_RESUMED, center.city());
                     return new FlashMessage(drain ? FormResult.DRAINING : FormResult.RESUMING, center.city());
                 },
@@ -102,8 +105,7 @@ record FormController(
             return redirect(new FlashMessage(FormResult.NO_SUCH_CENTER, ""));
         }
         // the page may not know yet that somebody else has just shut the other one down
-        boolean last = center.state() != Instance.State.DRAINED
-                && !centers.instances().control().reserveShutdown(id);
+        boolean last = center.state() != Center.State.DRAINED && !centers.reserveShutdown(id);
         if (last && !city.strip().equals(center.city())) {
             return redirect(new FlashMessage(FormResult.CITY_NOT_CONFIRMED, center.city()));
         }
@@ -156,7 +158,9 @@ record FormController(
             return redirect(action.get());
         } catch (NameTakenException e) {
             return redirect(new FlashMessage(FormResult.NAME_TAKEN, e.name(), null, typed));
-        } catch (IllegalArgumentException | WorkersUnavailableException | DrainRefusedException e) {
+        } catch (WorkersUnavailableException e) {
+            return redirect(new FlashMessage(FormResult.REFUSED, CenterTerms.of(e.getMessage()), null, typed));
+        } catch (IllegalArgumentException | DrainRefusedException e) {
             return redirect(new FlashMessage(FormResult.REFUSED, String.valueOf(e.getMessage()), null, typed));
         }
     }
@@ -176,12 +180,12 @@ record FormController(
 
     private FlashMessage enlist(String name, String count) {
         if (count.isEmpty()) {
-            LocatedWorker hero = audit.change(
+            Status<Superhero> hero = audit.change(
                     Action.ENLISTED,
                     name.isEmpty() ? "a superhero" : name,
-                    () -> name.isEmpty() ? registry.enlist() : registry.enlist(new WorkerName(name)),
-                    enlisted -> enlisted.worker().name());
-            return new FlashMessage(FormResult.ENLISTED, hero.worker().name());
+                    () -> name.isEmpty() ? registry.enlist() : registry.enlist(name),
+                    Status::name);
+            return new FlashMessage(FormResult.ENLISTED, hero.name());
         }
         if (!name.isEmpty()) {
             throw new IllegalArgumentException("Enter a name or a number, not both");
@@ -190,7 +194,7 @@ record FormController(
         int enlisted = audit.change(
                 Action.ENLISTED,
                 CountFormat.superheroes(requested),
-                () -> registry.enlist(requested),
+                () -> batches.enlist(requested),
                 made -> CountFormat.superheroes(made));
         return new FlashMessage(FormResult.ENLISTED, CountFormat.superheroes(enlisted));
     }
@@ -201,16 +205,15 @@ record FormController(
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
                     "count must be a number from 1 to %s, not '%s'"
-                            .formatted(CountFormat.number(HeroRegistry.MAX_BATCH), count),
+                            .formatted(CountFormat.number(Batches.MAX_COUNT), count),
                     e);
         }
     }
 
-    private FlashMessage plan(WorkerSelection selection) {
+    private FlashMessage plan(Selection selection) {
         String single = selection.names().size() == 1 ? selection.names().get(0) : null;
-        Function<PlannedTermination, String> subject =
-                plan -> single == null ? CountFormat.superheroes(plan.count()) : single;
-        Optional<PlannedTermination> planned = audit.change(
+        Function<Termination, String> subject = plan -> single == null ? CountFormat.superheroes(plan.count()) : single;
+        Optional<Termination> planned = audit.change(
                 Action.TERMINATION_PLANNED,
                 single == null ? "some superheroes" : single,
                 () -> terminations.plan(selection),
@@ -223,13 +226,12 @@ record FormController(
                         : new FlashMessage(FormResult.NO_SUCH_HERO, single));
     }
 
-    private static WorkerSelection selection(MultiValueMap<String, String> form) {
+    private static Selection selection(MultiValueMap<String, String> form) {
         if ("true".equals(form.getFirst("all"))) {
             String search = form.getOrDefault("search", List.of("")).get(0);
-            return WorkerSelection.matching(
-                    HeroView.of(Map.of("search", search)).search());
+            return Selection.matching(HeroView.search(search));
         }
         List<String> hero = form.getOrDefault("hero", List.of());
-        return WorkerSelection.named(hero.isEmpty() ? form.getOrDefault("name", List.of()) : hero);
+        return Selection.named(hero.isEmpty() ? form.getOrDefault("name", List.of()) : hero);
     }
 }

@@ -1,93 +1,95 @@
 package dev.dispatch.center.superhero.page;
 
+import dev.dispatch.center.cluster.Takeover;
+import dev.dispatch.center.superhero.Career;
+import dev.dispatch.center.superhero.PastTurn;
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.center.superhero.Turn;
-import dev.dispatch.center.superhero.registry.PlannedTermination;
-import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.roster.Placement;
-import dev.dispatch.grid.roster.Tombstone;
-import dev.dispatch.grid.roster.WorkerLookupResult;
-import dev.dispatch.grid.roster.WorkerName;
-import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.center.superhero.registry.Termination;
+import dev.dispatch.worker.Ended;
+import dev.dispatch.worker.Status;
 import java.time.Instant;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The details of one superhero.
  *
+ * @param state its present or last state; null if the hero is unknown
  * @param current null if the hero does not exist or is gone
- * @param tombstone how the hero ended; null if it is alive or unknown
- * @param placements its centers, oldest first
+ * @param end null if it is alive or unknown
  * @param turns its recent turns, newest first; empty if they cannot be replayed under the rules of this center
  * @param ending the planned termination that includes it, if any
  */
 record HeroDetails(
         String name,
-        @Nullable LocatedWorker current,
-        @Nullable Tombstone tombstone,
-        List<Placement> placements,
-        List<Turn> turns,
-        @Nullable PlannedTermination ending) {
+        @Nullable Superhero state,
+        @Nullable Status<Superhero> current,
+        @Nullable Ended<Superhero> end,
+        List<PastTurn> turns,
+        @Nullable Termination ending) {
+
     private static final int TURNS = 32;
 
-    /** Looks the hero up under its name and, if there is none, under its name with single spaces. */
-    static HeroDetails of(String name, Sections from) {
-        return WorkerName.spellings(name)
-                .map(spelling -> lookUp(spelling, from))
-                .reduce((given, plain) -> given.isKnown() ? given : plain)
-                .orElseThrow();
-    }
+    /**
+     * A row of the location history.
+     *
+     * @param since null until the hero has taken a turn there
+     * @param reason why the hero moved there; empty for its first center, or if unknown
+     */
+    record Location(String city, @Nullable Instant since, String reason) {}
 
-    private static HeroDetails lookUp(String name, Sections from) {
-        WorkerLookupResult lookup = from.registry().lookUp(name);
-        WorkerSnapshot hero = lookup.worker();
+    static HeroDetails of(String name, Sections from) {
+        Status<Superhero> hero = from.registry().find(name).orElse(null);
         if (hero != null) {
-            LocatedWorker located = from.registry().locate(hero);
-            List<Turn> turns = Turn.last(hero, from.rules(), TURNS);
-            PlannedTermination ending =
-                    PlannedTermination.of(hero, from.terminations().planned());
-            return new HeroDetails(name, located, null, lookup.placements(), turns, ending);
+            Termination ending = Termination.of(hero, from.terminations().planned());
+            return new HeroDetails(
+                    name, hero.state(), hero, null, PastTurn.last(hero.state(), from.rules(), TURNS), ending);
         }
-        Tombstone tombstone = lookup.tombstone() != null
-                ? lookup.tombstone()
-                : from.ended().find(name).orElse(null);
-        List<Turn> turns = tombstone == null ? List.of() : Turn.last(name, tombstone, from.rules(), TURNS);
-        return new HeroDetails(name, null, tombstone, lookup.placements(), turns, null);
+        return from.registry()
+                .findEnded(name)
+                .map(end -> new HeroDetails(
+                        name, end.state(), null, end, PastTurn.last(end.state(), from.rules(), TURNS), null))
+                .orElse(new HeroDetails(name, null, null, null, List.of(), null));
     }
 
     /** Whether the hero exists, or its end is remembered. */
     public boolean isKnown() {
-        return current != null || tombstone != null;
-    }
-
-    public @Nullable Instant endedAt() {
-        return tombstone == null ? null : Instant.ofEpochMilli(tombstone.at());
-    }
-
-    public List<String> cities() {
-        return placements.stream().map(Placement::city).distinct().toList();
-    }
-
-    public int turnsTaken() {
-        if (current != null) {
-            return current.worker().turns();
-        }
-        return tombstone == null ? 0 : tombstone.turns();
-    }
-
-    public @Nullable Superhero state() {
-        return current == null ? null : Superhero.of(current.worker());
+        return state != null;
     }
 
     public List<Figure> figures() {
         return Figure.ALL;
     }
 
-    public Instant nextTurnAt() {
-        return Instant.ofEpochMilli(current == null ? 0 : current.worker().nextTurnAt());
+    public Instant enlistedAt() {
+        return Instant.ofEpochMilli(career().enlistedAt());
+    }
+
+    /** Its last centers, the oldest first. */
+    public List<Location> locations() {
+        List<Location> locations = new ArrayList<>();
+        String former = null;
+        for (Career.Stay stay : career().stays()) {
+            Takeover.Reason reason = stay.reason();
+            String why = former == null || reason == null ? "" : TakeoverBanner.describe(reason, former, stay.city());
+            locations.add(new Location(stay.city(), Instant.ofEpochMilli(stay.since()), why));
+            former = stay.city();
+        }
+        if (current != null && !career().endsIn(current.instance())) {
+            locations.add(new Location(current.instance(), null, ""));
+        }
+        return locations;
+    }
+
+    public List<String> cities() {
+        return locations().stream().map(Location::city).distinct().toList();
+    }
+
+    private Career career() {
+        return Objects.requireNonNull(state).career();
     }
 
     /** The line of its health after each of its recent turns, as SVG path data. */
@@ -103,29 +105,9 @@ record HeroDetails(
 
     /** The text alternative of the line. */
     public String healthSummary() {
-        int lowest = turns.stream().mapToInt(Turn::health).min().orElse(0);
+        int lowest = turns.stream().mapToInt(PastTurn::health).min().orElse(0);
         String last = turns.size() == 1 ? "turn" : turns.size() + " turns";
         return "Health over the last %s: latest %d, lowest %d"
                 .formatted(last, turns.get(0).health(), lowest);
-    }
-
-    /** When the hero arrived: a placement belongs to a roster, and may have begun before the hero enlisted. */
-    public Instant since(Placement placement) {
-        return Collections.max(List.of(placement.since(), enlistedAt()));
-    }
-
-    public Instant enlistedAt() {
-        return Instant.ofEpochMilli(
-                current != null ? current.worker().enlistedAt() : tombstone == null ? 0 : tombstone.enlistedAt());
-    }
-
-    /** Why the hero moved; empty for its first placement, or if unknown. */
-    public String reason(Placement placement) {
-        Placement.Reason reason = placement.reason();
-        if (reason == null) {
-            return "";
-        }
-        String former = placements.get(placements.indexOf(placement) - 1).city();
-        return TakeoverBanner.describe(reason, former, placement.city());
     }
 }

@@ -1,12 +1,13 @@
 package dev.dispatch.center.superhero.page;
 
+import dev.dispatch.center.cluster.Center;
+import dev.dispatch.center.cluster.Takeover;
+import dev.dispatch.center.superhero.Career;
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.center.superhero.registry.PlannedTermination;
+import dev.dispatch.center.superhero.registry.Termination;
 import dev.dispatch.center.web.HeroView;
-import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.SnapshotPage;
-import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.WorkerPage;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -14,21 +15,50 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One page of the table of superheroes. */
-record HeroTable(HeroView view, SnapshotPage page, List<Row> rows) {
+record HeroTable(HeroView view, WorkerPage<Superhero> page, List<Row> rows) {
     private static final int PAGES_WITHOUT_INPUT = 3;
     private static final Set<String> NO_COUNTS = Set.of("name", "activity", "health", "center", "nextTurnAt");
 
     static HeroTable of(HeroView view, Sections from) {
-        SnapshotPage page =
-                from.registry().page(view.search(), view.order(), view.descending(), view.page(), view.size());
-        List<PlannedTermination> planned = from.terminations().planned();
-        Instant now = from.clusterClock().instant();
+        WorkerPage<Superhero> page = from.registry().page(view.heroes(), view.page(), view.size());
+        List<Termination> planned = from.terminations().planned();
         return new HeroTable(
                 view,
                 page,
                 page.content().stream()
-                        .map(hero -> Row.of(hero, from.moves().origin(hero, now), planned))
+                        .map(hero -> new Row(
+                                hero.name(),
+                                hero.state(),
+                                hero.instance(),
+                                hero.nextTurn(),
+                                origin(hero, from),
+                                Termination.of(hero, planned)))
                         .toList());
+    }
+
+    /** The city from which a hero has just moved; null if it has not. */
+    private static @Nullable String origin(Status<Superhero> hero, Sections from) {
+        Career career = hero.state().career();
+        List<Career.Stay> stays = career.stays();
+        Career.Stay last = career.lastStay();
+        if (last == null) {
+            return null;
+        }
+        if (!career.endsIn(hero.instance())) {
+            return last.city(); // it has had no turn here yet
+        }
+        Instant movedAt = Instant.ofEpochMilli(last.since());
+        if (last.reason() == null
+                || movedAt.plus(TakeoverBanner.SHOWN).isBefore(from.clock().instant())) {
+            return null;
+        }
+        // When that center is back, the page is about the heroes that return to it
+        String former = stays.get(stays.size() - 2).city();
+        boolean isBack = from.centers().all().stream()
+                .anyMatch(center -> center.city().equals(former)
+                        && last.reason() != Takeover.Reason.REBALANCE
+                        && center.state() == Center.State.ACTIVE);
+        return isBack ? null : former;
     }
 
     public List<Column> columns() {
@@ -75,9 +105,9 @@ record HeroTable(HeroView view, SnapshotPage page, List<Row> rows) {
     }
 
     private Column column(String title, String field) {
-        WorkerOrder order = new WorkerOrder(field);
-        String sorted = order.equals(view.order()) ? (view.descending() ? "descending" : "ascending") : null;
-        return new Column(title, view.sortedBy(order).href(), sorted, !NO_COUNTS.contains(field));
+
+        String sorted = field.equals(view.order()) ? (view.descending() ? "descending" : "ascending") : null;
+        return new Column(title, view.sortedBy(field).href(), sorted, !NO_COUNTS.contains(field));
     }
 
     /**
@@ -92,30 +122,20 @@ record HeroTable(HeroView view, SnapshotPage page, List<Row> rows) {
     /**
      * A row of the table.
      *
-     * @param worker the hero with its name and times
      * @param center the city where the hero lives
      * @param origin the city from which the hero has just moved; null if it has not
      * @param ending the planned termination of the hero; null if there is none
      */
     record Row(
-            WorkerSnapshot worker,
+            String name,
             Superhero hero,
             String center,
+            @Nullable Instant nextTurnAt,
             @Nullable String origin,
-            @Nullable PlannedTermination ending) {
+            @Nullable Termination ending) {
 
         public List<Figure> figures() {
             return Figure.IN_TABLE;
-        }
-
-        public Instant nextTurnAt() {
-            return Instant.ofEpochMilli(worker.nextTurnAt());
-        }
-
-        static Row of(LocatedWorker located, @Nullable String origin, List<PlannedTermination> planned) {
-            WorkerSnapshot worker = located.worker();
-            Superhero hero = Superhero.of(worker);
-            return new Row(worker, hero, located.instance(), origin, PlannedTermination.of(worker, planned));
         }
     }
 }

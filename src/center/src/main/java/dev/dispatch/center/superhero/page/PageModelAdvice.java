@@ -2,11 +2,11 @@ package dev.dispatch.center.superhero.page;
 
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.settings.CenterProperties;
-import dev.dispatch.center.superhero.registry.PlannedTerminations;
+import dev.dispatch.center.superhero.registry.Terminations;
 import dev.dispatch.center.web.Page;
 import dev.dispatch.center.web.security.Readers;
 import dev.dispatch.center.web.security.Role;
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.settings.DispatchProperties;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.InstantSource;
 import org.springframework.ui.Model;
@@ -21,7 +21,7 @@ record PageModelAdvice(
         Readers readers,
         DispatchProperties properties,
         CenterProperties settings,
-        InstantSource clusterClock) {
+        InstantSource clock) {
     @ModelAttribute
     void fill(Model model, HttpServletRequest request) {
         model.addAttribute("city", centers.self().city());
@@ -29,10 +29,10 @@ record PageModelAdvice(
         model.addAttribute("user", request.getRemoteUser());
         model.addAttribute("mayRead", readers.include(request));
         model.addAttribute("mayChange", !properties.isLoginRequired() || request.isUserInRole(Role.DISPATCHER.name()));
-        // countdowns of the page follow the cluster clock, not that of the browser
-        model.addAttribute("now", clusterClock.instant());
+        // countdowns of the page follow the clock of the center, not that of the browser
+        model.addAttribute("now", clock.instant());
         model.addAttribute("turnMillis", settings.hero().turnInterval().toMillis());
-        model.addAttribute("graceMillis", PlannedTerminations.GRACE.toMillis());
+        model.addAttribute("graceMillis", Terminations.GRACE.toMillis());
         // where the page can reconnect: with scripts by itself, else by links
         model.addAttribute("knownCenters", centers.all());
         model.addAttribute("publishedPorts", settings.publishedPorts());

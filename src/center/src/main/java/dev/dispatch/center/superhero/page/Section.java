@@ -2,17 +2,15 @@ package dev.dispatch.center.superhero.page;
 
 import dev.dispatch.center.feed.FeedEvent;
 import dev.dispatch.center.settings.CountFormat;
+import dev.dispatch.center.superhero.HeroCount;
 import dev.dispatch.center.superhero.page.history.Falls;
-import dev.dispatch.center.superhero.page.history.HeroCount;
 import dev.dispatch.center.superhero.page.history.Timeline;
 import dev.dispatch.center.web.EventTypes;
 import dev.dispatch.center.web.HeroView;
-import dev.dispatch.grid.cluster.Gate;
-import dev.dispatch.grid.roster.WorkerName;
+import dev.dispatch.worker.Workers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -88,7 +86,7 @@ public record Section(
     }
 
     static Section hero(String typedName) {
-        String name = WorkerName.normalize(typedName);
+        String name = Workers.normalize(typedName);
         return new Section(
                 "hero",
                 "name=" + UriUtils.encode(name, StandardCharsets.UTF_8),
@@ -117,15 +115,24 @@ public record Section(
         // First, so that a frozen center delays both queries at once
         CompletableFuture<Falls> falls = from.history().falls();
         HeroCount count = from.counter().latest();
-        Gate gate = from.centers().instances().gate();
+
         return Map.of(
-                "centers", CenterCard.all(from, count),
-                "total", CountFormat.superheroes(count.total()),
-                "falls", describe(falls.join()),
-                "undone", from.terminations().recentlyUndone(),
-                "unsaved", from.store().failure() != null,
-                "alone", Objects.requireNonNullElse(from.alone().warning(), ""),
-                "shortage", gate.hasEnoughInstances() ? "" : gate.shortage());
+                "centers",
+                CenterCard.all(from, count),
+                "total",
+                CountFormat.superheroes(count.total()),
+                "falls",
+                describe(falls.join()),
+                "undone",
+                from.terminations().recentlyUndone(),
+                "unsaved",
+                from.member().storeFailure() != null,
+                "alone",
+                from.centers().aloneWarning().orElse(""),
+                "denial",
+                from.centers().denial().orElse(""),
+                "shortage",
+                from.centers().shortage().orElse(""));
     }
 
     /**

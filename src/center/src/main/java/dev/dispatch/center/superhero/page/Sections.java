@@ -3,16 +3,14 @@ package dev.dispatch.center.superhero.page;
 import dev.dispatch.center.cluster.BackupSafety;
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.feed.EventFeed;
-import dev.dispatch.center.store.EndedHeroes;
+import dev.dispatch.center.superhero.HeroCounter;
 import dev.dispatch.center.superhero.TurnRules;
-import dev.dispatch.center.superhero.page.history.HeroCounter;
 import dev.dispatch.center.superhero.page.history.History;
 import dev.dispatch.center.superhero.page.history.Readings;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
-import dev.dispatch.center.superhero.registry.PlannedTerminations;
-import dev.dispatch.grid.cluster.checks.AloneCheck;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.store.StoreStatus;
+import dev.dispatch.center.superhero.registry.Terminations;
+import dev.dispatch.hook.ClusterMember;
+import dev.dispatch.settings.DispatchProperties;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,19 +24,18 @@ import org.springframework.stereotype.Component;
 public record Sections(
         Centers centers,
         BackupSafety backups,
-        AloneCheck alone,
+        ClusterMember member,
         HeroCounter counter,
         History history,
         Readings readings,
-        RecentMoves moves,
+
         HeroRegistry registry,
-        PlannedTerminations terminations,
+        Terminations terminations,
         EventFeed feed,
         TurnRules rules,
-        StoreStatus store,
-        EndedHeroes ended,
+
         DispatchProperties properties,
-        InstantSource clusterClock,
+        InstantSource clock,
         TemplateRenderer templates) {
     private static final TemplateFunctions FUNCTIONS = new TemplateFunctions();
 
@@ -48,7 +45,7 @@ public record Sections(
         model.put(section.id() + "Topic", section.topic());
         model.put("fn", FUNCTIONS);
         model.put("curl", new CurlCommand(centers.self().url(), properties.isLoginRequired()));
-        model.put("grace", PlannedTerminations.GRACE.toSeconds());
+        model.put("grace", Terminations.GRACE.toSeconds());
         return model;
     }
 

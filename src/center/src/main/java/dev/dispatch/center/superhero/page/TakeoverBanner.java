@@ -1,10 +1,9 @@
 package dev.dispatch.center.superhero.page;
 
 import dev.dispatch.center.cluster.Center;
+import dev.dispatch.center.cluster.Takeover;
 import dev.dispatch.center.cluster.TakeoverSummary;
 import dev.dispatch.center.settings.CountFormat;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.roster.Placement;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,9 +21,9 @@ record TakeoverBanner(String reason, String text, List<String> cities) {
 
     /** Whether the banner would say that a center left which is still shutting down. Its heroes move first. */
     static boolean isPremature(TakeoverSummary summary, List<Center> present) {
-        return summary.reason() == Placement.Reason.LEAVE
+        return summary.reason() == Takeover.Reason.LEAVE
                 && present.stream()
-                        .anyMatch(center -> center.state() == Instance.State.LEAVING
+                        .anyMatch(center -> center.state() == Center.State.LEAVING
                                 && summary.from().contains(center.city()));
     }
 
@@ -47,13 +46,13 @@ record TakeoverBanner(String reason, String text, List<String> cities) {
     }
 
     /** Why superheroes moved from one place to another; empty if unknown. */
-    static String describe(Placement.Reason reason, String from, String to) {
+    static String describe(Takeover.Reason reason, String from, String to) {
         return switch (reason) {
             case CRASH -> from + " was lost";
             case LEAVE -> from + " left";
             case DRAIN -> from + " was drained";
             case REBALANCE -> to + " joined";
-            case MERGE -> from + " rejoined after a split";
+
             case OTHER -> "";
         };
     }

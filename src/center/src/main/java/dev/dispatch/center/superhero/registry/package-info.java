@@ -1,6 +1,6 @@
 /**
- * Reaches the heroes of the whole cluster. Begin with {@link HeroRegistry}, which sends a {@link HeroCommand} to the
- * roster of a hero. {@link PlannedTerminations} delays a termination, so that a user can undo it.
+ * Enlists, finds and terminates heroes; begin with {@link HeroRegistry}. A large batch and a termination that can be
+ * undone both outlast a request, so each of them is a worker too.
  */
 @NullMarked
 package dev.dispatch.center.superhero.registry;

@@ -13,7 +13,6 @@ import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.web.BadRequest;
 import dev.dispatch.center.web.EventTypes;
 import dev.dispatch.center.web.RequestAuditor;
-import dev.dispatch.grid.cluster.DrainRefusedException;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.Explode;
@@ -98,11 +97,7 @@ record ClusterApiController(
     @ResponseStatus(HttpStatus.ACCEPTED)
     void drainCenter(@PathVariable UUID id) {
         Center center = centers.find(id).orElseThrow(() -> noCenter(id));
-        try {
-            centers.instances().control().setDrained(center, true);
-        } catch (DrainRefusedException e) {
-            throw new ResponseStatusException(HttpStatus.CONFLICT, e.getMessage(), e);
-        }
+        centers.setDrained(center, true);
         audit.add(Action.CENTER_DRAINED, center.city());
     }
 
@@ -111,7 +106,7 @@ record ClusterApiController(
     @ResponseStatus(HttpStatus.ACCEPTED)
     void resumeCenter(@PathVariable UUID id) {
         Center center = centers.find(id).orElseThrow(() -> noCenter(id));
-        centers.instances().control().setDrained(center, false);
+        centers.setDrained(center, false);
         audit.add(Action.CENTER_RESUMED, center.city());
     }
 

@@ -3,18 +3,19 @@ package dev.dispatch.center.web.api;
 import static io.swagger.v3.oas.annotations.enums.ParameterIn.HEADER;
 import static io.swagger.v3.oas.annotations.enums.ParameterIn.QUERY;
 
+import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.feed.AuditEntry.Action;
 import dev.dispatch.center.settings.CountFormat;
+import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.center.superhero.registry.Batches;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.web.BadRequest;
 import dev.dispatch.center.web.HeroPath;
 import dev.dispatch.center.web.HeroView;
 import dev.dispatch.center.web.RequestAuditor;
-import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.registry.PageRequest;
-import dev.dispatch.grid.registry.SnapshotPage;
-import dev.dispatch.grid.roster.WorkerName;
-import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.WorkerPage;
+import dev.dispatch.worker.WorkerQuery;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Schema;
@@ -46,7 +47,7 @@ import org.springframework.web.server.ResponseStatusException;
 @Tag(name = "Superheroes")
 @RestController
 @RequestMapping(path = "/api/heroes", produces = MediaType.APPLICATION_JSON_VALUE)
-record HeroesApiController(HeroRegistry registry, RequestAuditor audit) {
+record HeroesApiController(HeroRegistry registry, Batches batches, Centers centers, RequestAuditor audit) {
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     private static final int MAX_KEY = 128;
     /** The description of a name is stricter than the check: it allows no joiners. */
@@ -58,29 +59,26 @@ record HeroesApiController(HeroRegistry registry, RequestAuditor audit) {
     @ResponseStatus(HttpStatus.CREATED)
     HeroResource enlist(@RequestBody NewHero body, HttpServletResponse response) {
         String name = body.name();
-        LocatedWorker hero = audit.change(
+        Status<Superhero> hero = audit.change(
                 Action.ENLISTED,
                 name == null ? "a superhero" : name,
-                () -> name == null
-                        ? registry.enlist()
-                        : registry.enlist(BadRequest.ifInvalid(() -> new WorkerName(name))),
-                enlisted -> enlisted.worker().name());
+                () -> name == null ? registry.enlist() : BadRequest.ifInvalid(() -> registry.enlist(name)),
+                Status::name);
         // Not a ResponseEntity: Spring would send the end of the answer in a packet of its own
-        response.setHeader(
-                HttpHeaders.LOCATION, HeroPath.ofResource(hero.worker().name()));
-        return HeroResource.of(hero);
+        response.setHeader(HttpHeaders.LOCATION, HeroPath.ofResource(hero.name()));
+        return resource(hero);
     }
 
     @Operation(
             summary = "Enlist many superheroes with generated names",
             description =
-                    "All, or none if they would not fit into the memory of the cluster. If the cluster fails in the middle (503), the detail says"
-                            + " how many were enlisted; send the request again with the same Idempotency-Key to enlist the others.")
+                    "Refused if they would not fit into the memory of the cluster (507). If the cluster fails in the middle (503), the detail says"
+                            + " how many were enlisted. The others follow by themselves; send the request again with the same Idempotency-Key to wait for them.")
     @Parameter(
             in = HEADER,
             name = IDEMPOTENCY_KEY,
             description =
-                    "Identifies a batch together with its count: within a minute of the end of the last request, a repeated one goes on where it failed,"
+                    "Identifies a batch together with its count: within a minute of the end of the last request, a repeated one waits for the same batch,"
                             + " and enlists nobody twice. Afterwards it is a new batch.",
             schema = @Schema(type = "string", minLength = 1, maxLength = MAX_KEY, pattern = "^[!-~]([ -~]*[!-~])?$"))
     @ApiResponse(responseCode = "507", ref = OpenApiConfiguration.PROBLEM)
@@ -96,7 +94,7 @@ record HeroesApiController(HeroRegistry registry, RequestAuditor audit) {
         return new Enlisted(audit.change(
                 Action.ENLISTED,
                 CountFormat.superheroes(body.count()),
-                () -> registry.enlist(body.count(), key),
+                () -> batches.enlist(body.count(), key),
                 count -> CountFormat.superheroes(count)));
     }
 
@@ -107,7 +105,7 @@ record HeroesApiController(HeroRegistry registry, RequestAuditor audit) {
             in = QUERY,
             name = "search",
             description = "Part of the name, case-insensitive",
-            schema = @Schema(type = "string", maxLength = WorkerName.MAX_LENGTH))
+            schema = @Schema(type = "string", maxLength = HeroRegistry.MAX_NAME))
     @Parameter(
             in = QUERY,
             name = "sort",
@@ -126,16 +124,16 @@ record HeroesApiController(HeroRegistry registry, RequestAuditor audit) {
     @GetMapping
     HeroPageResource list(@Parameter(hidden = true) @RequestParam Map<String, String> parameters) {
         HeroView view = BadRequest.ifInvalid(() -> HeroView.of(parameters));
-        SnapshotPage page = registry.page(view.search(), view.order(), view.descending(), view.page(), view.size());
+        WorkerPage<Superhero> page = registry.page(view.heroes(), view.page(), view.size());
         return new HeroPageResource(
-                page.content().stream().map(HeroResource::of).toList(),
+                page.content().stream().map(this::resource).toList(),
                 new HeroPageResource.Page(page.size(), page.number(), page.totalElements(), page.totalPages()));
     }
 
     @Operation(summary = "Find a superhero")
     @GetMapping("/{name}")
     HeroResource find(@PathVariable String name) {
-        return registry.find(name).map(HeroResource::of).orElseThrow(() -> unknown(name));
+        return registry.find(name).map(this::resource).orElseThrow(() -> unknown(name));
     }
 
     @Operation(summary = "Terminate a superhero", description = "This cannot be undone.")
@@ -157,7 +155,7 @@ record HeroesApiController(HeroRegistry registry, RequestAuditor audit) {
             name = "search",
             description = "Part of the name, case-insensitive",
             example = "Agent",
-            schema = @Schema(type = "string", minLength = 1, maxLength = WorkerName.MAX_LENGTH, pattern = "\\S"))
+            schema = @Schema(type = "string", minLength = 1, maxLength = HeroRegistry.MAX_NAME, pattern = "\\S"))
     @Parameter(
             in = QUERY,
             name = "all",
@@ -167,7 +165,7 @@ record HeroesApiController(HeroRegistry registry, RequestAuditor audit) {
     Terminated terminateAll(
             @Parameter(hidden = true) @RequestParam(defaultValue = "") String search,
             @Parameter(hidden = true) @RequestParam(defaultValue = "false") boolean all) {
-        String part = BadRequest.ifInvalid(() -> PageRequest.search(search));
+        String part = BadRequest.ifInvalid(() -> HeroView.search(search));
         if (part.isEmpty() != all) {
             throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "Set either search=… or all=true");
         }
@@ -175,7 +173,7 @@ record HeroesApiController(HeroRegistry registry, RequestAuditor audit) {
         int terminated = audit.change(
                 Action.TERMINATED,
                 "all superheroes" + which,
-                () -> registry.terminate(WorkerSelection.matching(part)),
+                () -> registry.terminateAll(WorkerQuery.all().nameContains(part)),
                 count -> CountFormat.superheroes(count) + which);
         return new Terminated(terminated);
     }
@@ -199,16 +197,20 @@ record HeroesApiController(HeroRegistry registry, RequestAuditor audit) {
         terminate(name);
     }
 
+    private HeroResource resource(Status<Superhero> hero) {
+        return HeroResource.of(hero, centers.idOf(hero.instance()));
+    }
+
     private static ResponseStatusException unknown(String name) {
         return new ResponseStatusException(HttpStatus.NOT_FOUND, "There is no superhero '" + name + "'");
     }
 
     record NewHero(
-            @Schema(minLength = 1, maxLength = WorkerName.MAX_LENGTH, pattern = NAME, example = "Batman") @Nullable
+            @Schema(minLength = 1, maxLength = HeroRegistry.MAX_NAME, pattern = NAME, example = "Batman") @Nullable
             String name) {}
 
     record NewHeroes(
-            @Schema(requiredMode = Schema.RequiredMode.REQUIRED, example = "100") @Min(1) @Max(HeroRegistry.MAX_BATCH)
+            @Schema(requiredMode = Schema.RequiredMode.REQUIRED, example = "100") @Min(1) @Max(Batches.MAX_COUNT)
             int count) {}
 
     record Enlisted(int enlisted) {}

@@ -1,10 +1,9 @@
 package dev.dispatch.center.web.api;
 
+import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.settings.CenterProperties;
-import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.center.web.HeroView;
+import dev.dispatch.settings.DispatchProperties;
 import io.swagger.v3.oas.models.Operation;
 import io.swagger.v3.oas.models.PathItem.HttpMethod;
 import io.swagger.v3.oas.models.info.Info;
@@ -96,7 +95,7 @@ class OpenApiConfiguration {
                             addProblem(operation, "401");
                         }
                     }));
-            String fields = String.join("|", WorkerOrder.fields(Superhero.SORT_KEYS));
+            String fields = String.join("|", HeroView.ORDERS);
             Objects.requireNonNull(api.getPaths().get("/api/heroes")).getGet().getParameters().stream()
                     .filter(parameter -> parameter.getName().equals("sort"))
                     .forEach(sort -> sort.getSchema().pattern("^(" + fields + ")(,(asc|desc))?$"));
@@ -104,7 +103,7 @@ class OpenApiConfiguration {
             Schema<?> center =
                     Objects.requireNonNull(api.getComponents().getSchemas().get("Center"));
             Schema<?> state = Objects.requireNonNull(center.getProperties().get("state"));
-            state.getEnum().removeAll(List.of(Instance.State.JOINING.name(), Instance.State.LOST.name()));
+            state.getEnum().removeAll(List.of(Center.State.JOINING.name(), Center.State.LOST.name()));
         };
     }
 

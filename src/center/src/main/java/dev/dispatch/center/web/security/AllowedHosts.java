@@ -1,8 +1,8 @@
 package dev.dispatch.center.web.security;
 
 import dev.dispatch.center.settings.CenterProperties;
-import dev.dispatch.grid.member.HostName;
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.hook.ClusterMember;
+import dev.dispatch.settings.DispatchProperties;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.util.Locale;
@@ -23,9 +23,10 @@ public class AllowedHosts {
     private final String bindAddress;
 
     /** Lazy, because outside Linux the name needs a DNS lookup, which can take seconds. */
-    private final Supplier<String> machineName = SingletonSupplier.of(HostName::local);
+    private final Supplier<String> machineName;
 
-    AllowedHosts(DispatchProperties properties, CenterProperties settings) {
+    AllowedHosts(DispatchProperties properties, CenterProperties settings, ClusterMember member) {
+        machineName = SingletonSupplier.of(member::hostName);
         configured.addAll(settings.allowedHosts());
         if (settings.publicUrl() != null) {
             configured.add(URI.create(settings.publicUrl()).getHost());

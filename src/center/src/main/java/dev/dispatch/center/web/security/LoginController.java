@@ -12,7 +12,7 @@ import dev.dispatch.center.web.FormRedirect;
 import dev.dispatch.center.web.FormResult;
 import dev.dispatch.center.web.Page;
 import dev.dispatch.center.web.RequestAuditor;
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.settings.DispatchProperties;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.dispatch.center.web.security;
 
 import dev.dispatch.center.settings.CenterProperties;
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.settings.DispatchProperties;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.stereotype.Component;
 

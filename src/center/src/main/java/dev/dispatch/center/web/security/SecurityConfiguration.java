@@ -5,8 +5,8 @@ import static org.springframework.security.authorization.SingleResultAuthorizati
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.web.RequestAuditor;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.worker.WorkersUnavailableException;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.servlet.DispatcherType;

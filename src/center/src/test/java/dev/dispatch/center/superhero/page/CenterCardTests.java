@@ -3,9 +3,8 @@ package dev.dispatch.center.superhero.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.cluster.Center;
+import dev.dispatch.center.cluster.Takeover;
 import dev.dispatch.center.cluster.TakeoverSummary;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.roster.Placement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,10 +34,10 @@ class CenterCardTests {
 
     @Test
     void onlyRunningCentersWithUrlAreLinked() {
-        assertThat(List.of(Instance.State.values()))
+        assertThat(List.of(Center.State.values()))
                 .extracting(state -> card(center("http://localhost:1", state)).isLinked())
                 .containsExactly(false, true, true, true, true, false);
-        assertThat(card(center("", Instance.State.ACTIVE)).isLinked()).isFalse();
+        assertThat(card(center("", Center.State.ACTIVE)).isLinked()).isFalse();
     }
 
     @ParameterizedTest
@@ -66,10 +65,10 @@ class CenterCardTests {
 
     @Test
     void cardAndBannerSayLeftOnlyAfterTheShutdown() {
-        Center leaving = center("", Instance.State.LEAVING);
+        Center leaving = center("", Center.State.LEAVING);
         CenterCard left = new CenterCard(leaving, 0, 0, null, "None", List.of(), true);
         TakeoverSummary moved = new TakeoverSummary(
-                Instant.EPOCH, List.of("Gotham"), List.of("Capitol"), 1, 0, Placement.Reason.LEAVE, true);
+                Instant.EPOCH, List.of("Gotham"), List.of("Capitol"), 1, 0, Takeover.Reason.LEAVE, true);
 
         assertThat(card(leaving).state()).isEqualTo("leaving");
         assertThat(TakeoverBanner.isPremature(moved, List.of(leaving))).isTrue();
@@ -85,15 +84,15 @@ class CenterCardTests {
     }
 
     private static Center center(String city, long heroes, double cores) {
-        return center(city, "http://localhost:1", Instance.State.ACTIVE, heroes, cores);
+        return center(city, "http://localhost:1", Center.State.ACTIVE, heroes, cores);
     }
 
-    private static Center center(String url, Instance.State state) {
+    private static Center center(String url, Center.State state) {
         return center("Gotham", url, state, 1, 0);
     }
 
-    private static Center center(String city, String url, Instance.State state, long heroes, double cores) {
+    private static Center center(String city, String url, Center.State state, long heroes, double cores) {
         Instant time = Instant.EPOCH;
-        return new Center(new UUID(0, 1), city, url, state, heroes, 1, time, true, cores, time, List.of(), 0, 0, "");
+        return new Center(new UUID(0, 1), city, url, state, heroes, 1, time, true, cores, time, List.of(), 0, "");
     }
 }

@@ -7,8 +7,6 @@ import dev.dispatch.center.cluster.Takeover;
 import dev.dispatch.center.superhero.page.history.Reading;
 import dev.dispatch.center.superhero.page.history.Sample;
 import dev.dispatch.center.superhero.page.history.Timeline;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.roster.Placement;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -125,23 +123,10 @@ class ChartTests {
         SortedMap<String, List<Sample>> samples = new TreeMap<>();
         samples.put("Gotham", List.of(new Sample("Gotham", 1_000, 48, 8, 0, 90)));
         Instant at = Instant.ofEpochMilli(window * Sample.WINDOW_MILLIS);
-        Takeover takeover = new Takeover(at, "Capitol", "Gotham", 24, 2_500, Placement.Reason.CRASH);
+        Takeover takeover = new Takeover(at, "Capitol", "Gotham", 24, 2_500, Takeover.Reason.CRASH);
 
         Center gotham = new Center(
-                new UUID(0, 1),
-                "Gotham",
-                "",
-                Instance.State.ACTIVE,
-                0,
-                8,
-                at,
-                true,
-                0,
-                at,
-                List.of(takeover),
-                0,
-                0,
-                "");
+                new UUID(0, 1), "Gotham", "", Center.State.ACTIVE, 0, 8, at, true, 0, at, List.of(takeover), 0, "");
         Timeline timeline = new Timeline(1_000, samples, Map.of());
 
         List<Chart> charts = Chart.all(

@@ -13,18 +13,13 @@ import org.junit.jupiter.api.Test;
 @CenterTest
 @Slow
 record EventsSectionTests(TemplateRenderer templates) {
-    private static final Instant CLUSTER_TIME = Instant.parse("2030-01-02T01:04:05Z");
-
     @Test
-    void eventAfterASleepShowsTheTimeOfDay() {
-        assertThat(render(Instant.parse("2030-01-02T09:04:05Z")))
-                .contains(">09:04:05<")
-                .doesNotContain("01:04:05");
+    void eventShowsTheTimeOfDay() {
+        assertThat(render(Instant.parse("2030-01-02T09:04:05Z"))).contains(">09:04:05<");
     }
 
-    private String render(Instant wallTime) {
-        FeedEvent event =
-                new FeedEvent(CLUSTER_TIME, wallTime, FeedEvent.Type.CENTER_JOINED, "Gotham joined", null, "Gotham");
+    private String render(Instant at) {
+        FeedEvent event = new FeedEvent(at, FeedEvent.Type.CENTER_JOINED, "Gotham joined", null, "Gotham");
         return templates.render(
                 "sections/events",
                 Map.of("events", List.of(event), "eventsTopic", "/topic/events", "fn", new TemplateFunctions()));

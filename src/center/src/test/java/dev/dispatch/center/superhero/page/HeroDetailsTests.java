@@ -2,8 +2,7 @@ package dev.dispatch.center.superhero.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.center.superhero.Turn;
-import java.time.Instant;
+import dev.dispatch.center.superhero.PastTurn;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -25,11 +24,11 @@ class HeroDetailsTests {
         assertThat(hero.healthSummary()).isEqualTo("Health over the last turn: latest 80, lowest 80");
     }
 
-    private static HeroDetails hero(Turn... newestFirst) {
-        return new HeroDetails("Batman", null, null, List.of(), List.of(newestFirst), null);
+    private static HeroDetails hero(PastTurn... newestFirst) {
+        return new HeroDetails("Batman", null, null, null, List.of(newestFirst), null);
     }
 
-    private static Turn turn(int number, int health) {
-        return new Turn(number, Instant.EPOCH, Turn.Outcome.LOST, health);
+    private static PastTurn turn(int number, int health) {
+        return new PastTurn(number, PastTurn.Outcome.LOST, health);
     }
 }

@@ -2,15 +2,16 @@ package dev.dispatch.center.superhero.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.center.superhero.Turn;
+import dev.dispatch.center.superhero.Career;
+import dev.dispatch.center.superhero.PastTurn;
+import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
-import dev.dispatch.center.superhero.registry.PlannedTerminations;
+import dev.dispatch.center.superhero.registry.Selection;
+import dev.dispatch.center.superhero.registry.Terminations;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.grid.registry.LocatedWorker;
-import dev.dispatch.grid.roster.Tombstone;
-import dev.dispatch.grid.roster.WorkerName;
-import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.Ended;
+import dev.dispatch.worker.Status;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -19,19 +20,16 @@ import org.junit.jupiter.api.Test;
 /** The page of one superhero in states that are hard to reach through the running program. */
 @CenterTest
 @Slow
-record HeroSectionTests(TemplateRenderer templates, HeroRegistry registry, PlannedTerminations terminations) {
+record HeroSectionTests(TemplateRenderer templates, HeroRegistry registry, Terminations terminations) {
     @Test
     void fallenHeroShowsTimeAndTurns() {
         Instant fell = Instant.parse("2030-01-02T03:04:05Z");
-        Tombstone tombstone = new Tombstone(
-                Tombstone.Cause.FALLEN,
-                fell.toEpochMilli(),
-                fell.minusSeconds(12).toEpochMilli(),
-                3);
+        Career career = Career.begin(1, "Gotham", fell.minusSeconds(12).toEpochMilli());
+        Superhero hero = new Superhero(-5, Superhero.Activity.FIGHTING, 0, 3, 0, career);
+        Ended<Superhero> end = new Ended<>("Icarus", hero, fell, false, null);
+        PastTurn last = new PastTurn(3, PastTurn.Outcome.LOST, -5);
 
-        Turn last = new Turn(3, fell, Turn.Outcome.LOST, -5);
-
-        String section = render(new HeroDetails("Icarus", null, tombstone, List.of(), List.of(last), null));
+        String section = render(new HeroDetails("Icarus", hero, null, end, List.of(last), null));
 
         assertThat(section)
                 .containsSubsequence("Fallen at", "2030-01-02 03:04:05", "after 3 turns")
@@ -42,11 +40,11 @@ record HeroSectionTests(TemplateRenderer templates, HeroRegistry registry, Plann
 
     @Test
     void plannedTerminationOffersUndo() {
-        LocatedWorker hero = registry.enlist(new WorkerName("Isaac"));
-        var plan = terminations.plan(WorkerSelection.named(List.of("Isaac"))).orElseThrow();
+        Status<Superhero> hero = registry.enlist("Isaac");
+        var plan = terminations.plan(Selection.named(List.of("Isaac"))).orElseThrow();
 
         terminations.undo(plan.id());
-        String section = render(new HeroDetails("Isaac", hero, null, List.of(), List.of(), plan));
+        String section = render(new HeroDetails("Isaac", hero.state(), hero, null, List.of(), plan));
 
         assertThat(section)
                 .contains("Terminating <time", "/terminations/" + plan.id() + "/undo", ">Undo</button>")

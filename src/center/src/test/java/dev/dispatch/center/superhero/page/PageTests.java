@@ -7,7 +7,7 @@ import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.superhero.page.history.GeneratedHistory;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
-import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.settings.DispatchProperties;
 import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -45,7 +45,7 @@ record PageTests(Visitor visitor, DispatchProperties properties, Sections sectio
     void totalSaysHowManyHeroesFell(@Autowired HazelcastInstance hazelcast) {
         assertThat(visitor.page("/").body()).contains(">0 superheroes in all<");
 
-        GeneratedHistory.addFalls(sections.history(), sections.clusterClock().millis(), 1_058);
+        GeneratedHistory.addFalls(sections.history(), sections.clock().millis(), 1_058);
 
         try {
             await().untilAsserted(() -> assertThat(visitor.page("/").body())

@@ -3,6 +3,7 @@ package dev.dispatch.center.superhero.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.feed.FeedEvent;
+import dev.dispatch.center.superhero.Career;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.Superhero.Activity;
 import java.time.Instant;
@@ -39,8 +40,7 @@ class TemplateFunctionsTests {
 
     @Test
     void cssClassFollowsEventType() {
-        FeedEvent event = new FeedEvent(
-                Instant.EPOCH, Instant.EPOCH, FeedEvent.Type.CENTER_JOINED, "Gotham joined", null, "Gotham");
+        FeedEvent event = new FeedEvent(Instant.EPOCH, FeedEvent.Type.CENTER_JOINED, "Gotham joined", null, "Gotham");
 
         assertThat(TemplateFunctions.eventClass(event.type())).isEqualTo("event-center-joined");
     }
@@ -52,7 +52,7 @@ class TemplateFunctionsTests {
     }
 
     private static Superhero hero(int won, int lost) {
-        return new Superhero(100, Activity.RESTING, won, lost, 5);
+        return new Superhero(100, Activity.RESTING, won, lost, 5, Career.begin(1, "Gotham", 0));
     }
 
     @Test

@@ -7,7 +7,7 @@ import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.settings.HttpAddress;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.NeedsIpv6;
 import dev.dispatch.testing.TestSettings;
 import java.net.InetAddress;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dispatch.center.DispatchApplication;
 import dev.dispatch.center.web.Cookies;
 import dev.dispatch.center.web.Visitor;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.StartRefusedException;
 import java.net.HttpCookie;
 import java.net.URI;
 import java.net.http.HttpResponse;

@@ -1,11 +1,13 @@
 package dev.dispatch.center.web.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
-import dev.dispatch.grid.member.HostName;
+import dev.dispatch.engine.member.HostName;
+import dev.dispatch.hook.ClusterMember;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.testing.TestSettings;
 import java.net.http.HttpHeaders;
@@ -139,7 +141,9 @@ record SecurityTests(Visitor visitor, @LocalServerPort int port) {
     @Test
     void nameOfBindAddressIsAllowed() {
         AllowedHosts hosts = new AllowedHosts(
-                TestSettings.of("dispatch.bind-address=dispatch.lan"), TestSettings.of(CenterProperties.class));
+                TestSettings.of("dispatch.bind-address=dispatch.lan"),
+                TestSettings.of(CenterProperties.class),
+                mock(ClusterMember.class));
         MockHttpServletRequest request = new MockHttpServletRequest();
         request.setServerName("Dispatch.lan");
 

@@ -5,11 +5,11 @@ import static java.util.stream.Collectors.groupingBy;
 
 import dev.dispatch.engine.call.watch.Watches.Watch;
 import dev.dispatch.engine.cluster.ReplicatingClient;
+import dev.dispatch.engine.cluster.protocol.RosterQuery.FindWorkers;
+import dev.dispatch.engine.member.transport.BatchScope;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.member.transport.BatchScope;
-import dev.dispatch.grid.registry.RosterQuery.FindWorkers;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.Workers;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -126,7 +126,7 @@ public final class WatchPoller {
     }
 
     /** Returns whether a listener gets a value. */
-    private boolean offer(List<String> page, Roster.Slice found, Map<String, List<Watch>> round) {
+    private boolean offer(List<String> page, Slice found, Map<String, List<Watch>> round) {
         Map<String, WorkerSnapshot> living = new HashMap<>();
         found.workers().forEach(worker -> living.put(worker.name(), worker));
         boolean isTaken = false;

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.call.watch;
 
+import dev.dispatch.engine.cluster.RosterClient;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.turn.observation.CauseChain;
 import dev.dispatch.engine.turn.observation.FailureLog;
-import dev.dispatch.grid.registry.RosterClient;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.WorkerWatch;
 import java.util.Arrays;

@@ -119,6 +119,14 @@ public final class HeapBudget {
         }
     }
 
+    /** Measures how many bytes of new workers still fit. Reserves nothing. */
+    public long free() {
+        measure(PATIENCE);
+        synchronized (this) {
+            return remaining(HeapLimit.CALLS);
+        }
+    }
+
     private synchronized boolean needsMeasurement(long bytes, HeapLimit limit) {
         if (usage.heaps().isEmpty()) {
             return true;

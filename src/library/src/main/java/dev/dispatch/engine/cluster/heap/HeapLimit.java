@@ -1,7 +1,5 @@
 package dev.dispatch.engine.cluster.heap;
 
-import dev.dispatch.grid.registry.HeapCapacity;
-
 /**
  * How far something may fill the heap of an instance. Each limit leaves room for the work that empties the heap again.
  */
@@ -20,6 +18,15 @@ public enum HeapLimit {
      */
     ALL(1.2);
 
+    /**
+     * The heap of an instance without workers (33 MB measured), plus what a large batch or a migration allocates at
+     * once.
+     */
+    private static final long RESERVED = 48L << 20;
+
+    /** The part of the heap that can hold long-lived objects; the rest is the young generation. */
+    private static final double USABLE = 0.75;
+
     private final double factor;
 
     HeapLimit(double factor) {
@@ -28,7 +35,8 @@ public enum HeapLimit {
 
     /** The bytes for all replicas in a heap of this size. */
     public long of(long maxHeap) {
-        long usable = Math.max(HeapCapacity.bytes(maxHeap, 1, 0), maxHeap / 8); // the estimate leaves nothing of 64 MB
+        long usable = Math.max(
+                (long) ((double) maxHeap * USABLE) - RESERVED, maxHeap / 8); // the estimate leaves nothing of 64 MB
         return (long) (factor * (double) usable) + (this == ALL ? Math.min(24 << 20, maxHeap / 5) : 0);
     }
 }

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.cluster.heap;
 
-import dev.dispatch.engine.cluster.BatchingRosters;
+import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.model.roster.CallTimes;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.RosterBytes;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.roster.CallTimes;
-import dev.dispatch.grid.roster.RosterId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
  * @param kinds the rosters of each kind, by its name; read at each measurement
  * @param inTurns see {@link HeapUsage.Heap#inTurns}; only that of this instance is known
  */
-public record HeapSurvey(Instances instances, Map<String, BatchingRosters> kinds, int replicas, LongSupplier inTurns) {
+public record HeapSurvey(Instances instances, Map<String, Rosters> kinds, int replicas, LongSupplier inTurns) {
     public CompletableFuture<HeapUsage> measure() {
         long pending = inTurns.getAsLong(); // first, because these changes are on their way into the rosters
         Map<RosterId, RosterBytes> rosters = new ConcurrentHashMap<>();
@@ -41,7 +41,7 @@ public record HeapSurvey(Instances instances, Map<String, BatchingRosters> kinds
     }
 
     private List<HeapUsage.Heap> heaps(long pending) {
-        BatchingRosters any = kinds.values().iterator().next(); // all kinds share the same partitions
+        Rosters any = kinds.values().iterator().next(); // all kinds share the same partitions
         Map<UUID, Set<Integer>> keys = new HashMap<>();
         for (int key : any.all()) {
             any.holders(key, replicas)

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.cluster.heap;
 
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.RosterBytes;
-import dev.dispatch.grid.roster.RosterId;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

@@ -3,15 +3,13 @@ package dev.dispatch.engine.cluster.protocol;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.instances.Permit;
+import dev.dispatch.engine.member.transport.BackupPolicy;
+import dev.dispatch.engine.member.transport.Deferrable;
 import dev.dispatch.engine.model.WorkerRoster;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.member.transport.BackupPolicy;
-import dev.dispatch.grid.member.transport.Deferrable;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
+import dev.dispatch.settings.DispatchProperties.Acknowledge;
 import java.util.Map.Entry;
 import java.util.Objects;
 import java.util.UUID;
@@ -22,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * what has run.
  */
 public final class DurableCommand
-        implements EntryProcessor<Integer, Roster, DurableCommand.Reply>,
+        implements EntryProcessor<Integer, WorkerRoster, DurableCommand.Reply>,
                 HazelcastInstanceAware,
                 Deferrable,
                 BackupPolicy {
@@ -119,14 +117,15 @@ public final class DurableCommand
     }
 
     @Override
-    public Reply process(Entry<Integer, @Nullable Roster> entry) {
+    public Reply process(Entry<Integer, @Nullable WorkerRoster> entry) {
         Committer owner = committer;
         String shortage = owner != null && entry.getValue() == null ? owner.heapShortage() : null;
         if (shortage != null) {
             return new Reply(Status.REFUSED, 0, 0, shortage);
         }
+        WorkerRoster roster = entry.getValue();
         if (owner == null
-                || !(entry.getValue() instanceof WorkerRoster roster)
+                || roster == null
                 || !isReady(roster, owner.instances().gate().permit())
                 || mayMissLastSave(owner.instances())) {
             return new Reply(Status.NOT_READY, 0, 0, "");
@@ -197,8 +196,8 @@ public final class DurableCommand
     /** Hazelcast asks after {@link #process}. */
     @Override
     @SuppressWarnings("unchecked") // nobody reads the answer of a backup
-    public @Nullable EntryProcessor<Integer, Roster, Reply> getBackupProcessor() {
-        return (EntryProcessor<Integer, Roster, Reply>) (Object) backupCommand;
+    public @Nullable EntryProcessor<Integer, WorkerRoster, Reply> getBackupProcessor() {
+        return (EntryProcessor<Integer, WorkerRoster, Reply>) (Object) backupCommand;
     }
 
     /**

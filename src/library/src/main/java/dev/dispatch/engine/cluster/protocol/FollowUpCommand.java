@@ -1,19 +1,17 @@
 package dev.dispatch.engine.cluster.protocol;
 
+import dev.dispatch.engine.cluster.protocol.WorkerCommand.UpdateWorker;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.RosterMail;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.storeless.FollowUps;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.OutboxRow.Operation;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSelection;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The commands and the query that carry {@linkplain FollowUp follow-ups} to their targets without a store, in the order
  * of their use.
  */
-public interface FollowUpCommand extends WorkerCommand<Integer> {
+public interface FollowUpCommand extends RosterCommand<Integer> {
 
     /**
      * The next follow-ups for one target. Only the first can be a put, because a put must read its worker first. Only
@@ -56,8 +54,8 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
     record Find() implements RosterQuery<Batches> {
 
         @Override
-        public Batches run(Roster roster) {
-            RosterMail mail = ((WorkerRoster) roster).mail();
+        public Batches run(WorkerRoster roster) {
+            RosterMail mail = roster.mail();
             FollowUps queue = mail.followUps();
             return new Batches(
                     queue.firstOfEachTarget(Batch.MAX_SIZE)

@@ -2,10 +2,10 @@ package dev.dispatch.engine.cluster.protocol;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.roster.LargeArrays;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.RosterBytes;
-import dev.dispatch.grid.roster.LargeArrays;
 import java.lang.management.ManagementFactory;
 import org.slf4j.LoggerFactory;
 

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.cluster.protocol;
 
+import dev.dispatch.engine.model.roster.FieldValue;
+import dev.dispatch.engine.model.roster.StateField;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.FieldValue;
-import dev.dispatch.grid.roster.StateField;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;

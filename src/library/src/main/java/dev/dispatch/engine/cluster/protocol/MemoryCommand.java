@@ -3,8 +3,7 @@ package dev.dispatch.engine.cluster.protocol;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.engine.model.WorkerRoster;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * One copy of a caller's command for a roster without a store. As in a {@link DurableCommand}, the owner decides what
  * the backups run.
  */
-public final class MemoryCommand implements EntryProcessor<Integer, Roster, @Nullable Integer>, HazelcastInstanceAware {
+public final class MemoryCommand
+        implements EntryProcessor<Integer, WorkerRoster, @Nullable Integer>, HazelcastInstanceAware {
     private static final long serialVersionUID = 1;
 
     private final transient RosterCommand<Integer> command;
@@ -33,7 +33,7 @@ public final class MemoryCommand implements EntryProcessor<Integer, Roster, @Nul
     }
 
     @Override
-    public @Nullable Integer process(Map.Entry<Integer, @Nullable Roster> entry) {
+    public @Nullable Integer process(Map.Entry<Integer, @Nullable WorkerRoster> entry) {
         OwnerClocks owner = clocks;
         if (owner == null) {
             return null;
@@ -45,7 +45,7 @@ public final class MemoryCommand implements EntryProcessor<Integer, Roster, @Nul
     }
 
     @Override
-    public @Nullable EntryProcessor<Integer, Roster, @Nullable Integer> getBackupProcessor() {
+    public @Nullable EntryProcessor<Integer, WorkerRoster, @Nullable Integer> getBackupProcessor() {
         return backupCommand;
     }
 }

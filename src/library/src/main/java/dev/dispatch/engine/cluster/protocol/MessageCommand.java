@@ -6,12 +6,9 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -19,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The commands and queries of senders of messages. */
-public interface MessageCommand extends WorkerCommand<Integer> {
+public interface MessageCommand extends RosterCommand<Integer> {
 
     /**
      * Answers the ordinal of the result of {@link RosterMail#send}. A refusal is remembered too, so a late copy cannot
@@ -172,8 +169,8 @@ public interface MessageCommand extends WorkerCommand<Integer> {
     record FindReply(String name, UUID message) implements RosterQuery<CallProgress> {
 
         @Override
-        public CallProgress run(Roster roster) {
-            WorkerRoster workers = (WorkerRoster) roster;
+        public CallProgress run(WorkerRoster roster) {
+            WorkerRoster workers = roster;
             boolean isWaiting = Stream.concat(
                             workers.mailOperations().mailbox(name).stream().map(Envelope::message),
                             workers.mail().unchecked())

@@ -1,7 +1,6 @@
 package dev.dispatch.engine.cluster.protocol;
 
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.grid.registry.RosterCommand;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 

@@ -2,15 +2,13 @@ package dev.dispatch.engine.cluster.protocol;
 
 import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.member.transport.BackupPolicy;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
-import dev.dispatch.grid.member.transport.BackupPolicy;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.roster.Roster;
 import java.util.List;
 import java.util.Map.Entry;
 import org.jspecify.annotations.Nullable;
@@ -18,15 +16,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * A step of a save. Unlike a {@link RosterCommand}, it also runs on a roster whose load the store has yet to confirm.
  */
-public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullable R> {
+public interface SaveCommand<R> extends EntryProcessor<Integer, WorkerRoster, @Nullable R> {
 
     @Nullable
     R run(WorkerRoster roster);
 
     /** Answers null if the roster does not exist. */
     @Override
-    default @Nullable R process(Entry<Integer, @Nullable Roster> entry) {
-        return entry.getValue() instanceof WorkerRoster roster ? run(roster) : null;
+    default @Nullable R process(Entry<Integer, @Nullable WorkerRoster> entry) {
+        WorkerRoster roster = entry.getValue();
+        return roster != null ? run(roster) : null;
     }
 
     record Summarize() implements SaveCommand<SaveLog.Summary>, ReadOnly {
@@ -52,7 +51,7 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullabl
         }
 
         @Override
-        public EntryProcessor<Integer, Roster, @Nullable RosterCheckpoint> getBackupProcessor() {
+        public EntryProcessor<Integer, WorkerRoster, @Nullable RosterCheckpoint> getBackupProcessor() {
             return new RecordCheckpoint(rejections);
         }
     }
@@ -103,17 +102,17 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullabl
     record RetryRejected() implements SaveCommand<Boolean> {
         @Override
         public Boolean run(WorkerRoster roster) {
-            roster.saveLog().retryRejected(roster);
+            roster.retryRejected();
             return true;
         }
     }
 
     /** Removes a roster, so that it is loaded again. A late copy of this command leaves a later load alone. */
-    record Unload(long load) implements EntryProcessor<Integer, Roster, Boolean> {
+    record Unload(long load) implements EntryProcessor<Integer, WorkerRoster, Boolean> {
         @Override
-        public Boolean process(Entry<Integer, @Nullable Roster> entry) {
-            if (entry.getValue() instanceof WorkerRoster roster
-                    && roster.saveLog().loadId() == load) {
+        public Boolean process(Entry<Integer, @Nullable WorkerRoster> entry) {
+            WorkerRoster roster = entry.getValue();
+            if (roster != null && roster.saveLog().loadId() == load) {
                 roster.discard();
                 entry.setValue(null);
             }

@@ -3,20 +3,18 @@ package dev.dispatch.engine.cluster.protocol;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.member.MemberConfig;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.RosterOverview;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
-import dev.dispatch.grid.member.MemberConfig;
-import dev.dispatch.grid.registry.RosterCommand;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSelection;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map.Entry;
@@ -25,17 +23,10 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A change of a {@link WorkerRoster}. */
-public interface WorkerCommand<R> extends RosterCommand<R> {
-    R run(WorkerRoster roster);
-
-    @Override
-    default R run(Roster roster) {
-        return run((WorkerRoster) roster);
-    }
-
+/** The commands and queries about the workers of a {@link WorkerRoster}. */
+public interface WorkerCommand {
     /** A command whose caller waits for the store, so that the turns of its workers wait for that save too. */
-    record Awaited(RosterCommand<Integer> command) implements WorkerCommand<Integer> {
+    record Awaited(RosterCommand<Integer> command) implements RosterCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.commands().runAwaited(() -> command.run(roster));
@@ -48,7 +39,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     }
 
     /** A command with the times at which its owner has run it; see {@link WorkerRoster#setTime}. */
-    record Timed(RosterCommand<Integer> command, long wallTime, long clusterTime) implements WorkerCommand<Integer> {
+    record Timed(RosterCommand<Integer> command, long wallTime, long clusterTime) implements RosterCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
             roster.setTime(wallTime, clusterTime);
@@ -64,18 +55,19 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     /** A query that has no answer until the roster {@linkplain WorkerRoster#isComparedIn is compared} in an epoch. */
     record IfCompared<R>(long epoch, RosterQuery<R> query) implements RosterQuery<R> {
         @Override
-        public @Nullable R process(Entry<Integer, @Nullable Roster> entry) {
-            return entry.getValue() instanceof WorkerRoster roster && roster.isComparedIn(epoch) ? run(roster) : null;
+        public @Nullable R process(Entry<Integer, @Nullable WorkerRoster> entry) {
+            WorkerRoster roster = entry.getValue();
+            return roster != null && roster.isComparedIn(epoch) ? run(roster) : null;
         }
 
         @Override
-        public R run(Roster roster) {
+        public R run(WorkerRoster roster) {
             return query.run(roster);
         }
     }
 
     /** Enlists workers, and answers how many had a free name. */
-    record EnlistWorkers(UUID command, NewWorkers workers, long now) implements WorkerCommand<Integer> {
+    record EnlistWorkers(UUID command, NewWorkers workers, long now) implements RosterCommand<Integer> {
 
         @Override
         public Integer run(WorkerRoster roster) {
@@ -101,7 +93,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
             boolean keepsTurnId,
             Deadline next,
             long now)
-            implements WorkerCommand<Integer> {
+            implements RosterCommand<Integer> {
         @Override
         public UpdateWorker at(long ownerTime) {
             return new UpdateWorker(command, name, enlistedAt, revision, state, keepsTurnId, next, ownerTime);
@@ -137,7 +129,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
      * apply the change twice.
      */
     record RefuseUpdate(UUID command, String name, long enlistedAt, long revision, long now)
-            implements WorkerCommand<Integer> {
+            implements RosterCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.commands()
@@ -147,7 +139,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     }
 
     /** Sets the deadlines that a changed schedule gives after a deploy, and answers their number. */
-    record RescheduleWorkers(List<CommandHandler.NewDeadline> deadlines) implements WorkerCommand<Integer> {
+    record RescheduleWorkers(List<CommandHandler.NewDeadline> deadlines) implements RosterCommand<Integer> {
 
         @Override
         public Integer run(WorkerRoster roster) {
@@ -157,37 +149,37 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
 
     record FindStoredMark() implements RosterQuery<Mark> {
         @Override
-        public Mark run(Roster roster) {
-            return ((WorkerRoster) roster).saveLog().storedMark();
+        public Mark run(WorkerRoster roster) {
+            return roster.saveLog().storedMark();
         }
     }
 
     record CountWorkers() implements RosterQuery<RosterCount> {
         @Override
-        public RosterCount run(Roster roster) {
-            return ((WorkerRoster) roster).count();
+        public RosterCount run(WorkerRoster roster) {
+            return roster.count();
         }
     }
 
     record FindOverview(long now) implements RosterQuery<RosterOverview> {
         @Override
-        public RosterOverview run(Roster roster) {
-            return ((WorkerRoster) roster).overview(now);
+        public RosterOverview run(WorkerRoster roster) {
+            return roster.overview(now);
         }
     }
 
     /** Finds the workers that ended last and whose names contain the search text. */
-    record FindRecentlyEnded(String search) implements RosterQuery<Roster.Slice> {
+    record FindRecentlyEnded(String search) implements RosterQuery<Slice> {
         @Override
-        public Roster.Slice run(Roster roster) {
-            List<WorkerSnapshot> ends = ((WorkerRoster) roster).recentlyEnded(search);
-            return new Roster.Slice(ends.size(), 0, ends);
+        public Slice run(WorkerRoster roster) {
+            List<WorkerSnapshot> ends = roster.recentlyEnded(search);
+            return new Slice(ends.size(), 0, ends);
         }
     }
 
     /** Runs, pauses or resumes the selected workers of a roster, and answers how many there were. */
     record ControlWorkers(UUID command, WorkerSelection selection, CommandHandler.Control steering, long now)
-            implements WorkerCommand<Integer> {
+            implements RosterCommand<Integer> {
         @Override
         public ControlWorkers at(long ownerTime) {
             return new ControlWorkers(command, selection, steering, ownerTime);
@@ -209,13 +201,13 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
      *
      * @param creates whether it creates rosters that do not exist yet; false if they are loaded from a store
      */
-    record ExchangeTurns(Exchange exchange, boolean creates) implements WorkerCommand<long[]> {
+    record ExchangeTurns(Exchange exchange, boolean creates) implements RosterCommand<long[]> {
         @Override
-        public long @Nullable [] process(Entry<Integer, @Nullable Roster> entry) {
+        public long @Nullable [] process(Entry<Integer, @Nullable WorkerRoster> entry) {
             if (creates && entry.getValue() == null) {
                 entry.setValue(new WorkerRoster());
             }
-            return WorkerCommand.super.process(entry);
+            return RosterCommand.super.process(entry);
         }
 
         @Override
@@ -229,7 +221,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
      * sender's process, so the due workers are never serialized. Backups replay it as {@link ExchangeTurns}.
      */
     final class ExchangeOperation
-            implements EntryProcessor<Integer, Roster, long @Nullable []>, HazelcastInstanceAware {
+            implements EntryProcessor<Integer, WorkerRoster, long @Nullable []>, HazelcastInstanceAware {
         private static final long serialVersionUID = 1;
 
         private final transient Exchange.@Nullable Watcher watcher;
@@ -254,18 +246,18 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
 
         @Override
-        public long @Nullable [] process(Entry<Integer, @Nullable Roster> entry) {
-            Roster roster = entry.getValue();
+        public long @Nullable [] process(Entry<Integer, @Nullable WorkerRoster> entry) {
+            WorkerRoster roster = entry.getValue();
             if (roster == null || !roster.isLoaded() || command.exchange().request() == null) {
                 return command.process(entry);
             }
-            Exchange.Answer given = ((WorkerRoster) roster).exchange(command.exchange(), watcher);
+            Exchange.Answer given = roster.exchange(command.exchange(), watcher);
             answer = given;
             return given.revoked();
         }
 
         @Override
-        public EntryProcessor<Integer, Roster, long @Nullable []> getBackupProcessor() {
+        public EntryProcessor<Integer, WorkerRoster, long @Nullable []> getBackupProcessor() {
             return command;
         }
 

@@ -1,7 +1,8 @@
 package dev.dispatch.engine.cluster.protocol;
 
-import static dev.dispatch.grid.member.RecordCodec.recordType;
+import static dev.dispatch.engine.member.RecordCodec.recordType;
 
+import dev.dispatch.engine.member.CompactType;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.SaveLog;
 import dev.dispatch.engine.model.WorkerRoster;
@@ -17,6 +18,18 @@ import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.memory.UnsavedMail;
+import dev.dispatch.engine.model.roster.FieldValue;
+import dev.dispatch.engine.model.roster.OutboxReceipt;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.RosterSnapshot;
+import dev.dispatch.engine.model.roster.Sender;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.StateField;
+import dev.dispatch.engine.model.roster.WorkerLookupResult;
+import dev.dispatch.engine.model.roster.WorkerOrder;
+import dev.dispatch.engine.model.roster.WorkerSearch;
+import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.FollowUp;
@@ -34,14 +47,6 @@ import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.member.CompactType;
-import dev.dispatch.grid.registry.ProtocolTypes;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.FieldValue;
-import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.StateField;
-import dev.dispatch.grid.roster.WorkerSearch;
 import java.util.List;
 import java.util.Objects;
 
@@ -52,9 +57,26 @@ public final class WorkerProtocol {
         var exchange = recordType("dispatch.exchange-turns", WorkerCommand.ExchangeTurns.class);
         var update = recordType("dispatch.update-worker", WorkerCommand.UpdateWorker.class);
         var request = recordType("dispatch.call", DurableCommand.Request.class);
-        return ProtocolTypes.with(
-                ProtocolTypes.roster(
-                        new WorkerRoster(), WorkerRosterSnapshot.class, WorkerRoster::extras, WorkerRoster::of),
+        return List.of(
+                roster(),
+                recordType("dispatch.tombstone-columns", RosterSnapshot.TombstoneColumns.class),
+                recordType("dispatch.sender", Sender.class),
+                recordType("dispatch.worker", WorkerSnapshot.class),
+                recordType("dispatch.order", WorkerOrder.class),
+                recordType("dispatch.terminate", RosterCommand.Terminate.class),
+                recordType("dispatch.load-roster", RosterCommand.LoadRoster.class),
+                recordType("dispatch.merge-roster", RosterCommand.MergeRoster.class),
+                recordType("dispatch.worker-selection", WorkerSelection.class),
+                recordType("dispatch.count-selection", RosterQuery.CountSelection.class),
+                recordType("dispatch.selection-count", WorkerSelection.Count.class),
+                recordType("dispatch.find-worker", RosterQuery.FindWorker.class),
+                recordType("dispatch.worker-lookup", WorkerLookupResult.class),
+                recordType("dispatch.worker-query", WorkerSearch.class),
+                recordType("dispatch.select-workers", RosterQuery.SelectWorkers.class),
+                recordType("dispatch.sample-workers", RosterQuery.SampleWorkers.class),
+                recordType("dispatch.roster-slice", Slice.class),
+                recordType("dispatch.sweep", RosterQuery.Sweep.class),
+                recordType("dispatch.sweep-report", RosterQuery.SweepReport.class),
                 exchange,
                 new CompactType<>(
                         "dispatch.exchange-operation",
@@ -174,4 +196,18 @@ public final class WorkerProtocol {
     }
 
     private WorkerProtocol() {}
+
+    /** A roster travels as the fields of its two snapshots. */
+    private static CompactType<WorkerRoster> roster() {
+        CompactType<RosterSnapshot> columns = recordType("dispatch.roster", RosterSnapshot.class);
+        CompactType<WorkerRosterSnapshot> extras = recordType(columns.typeName(), WorkerRosterSnapshot.class);
+        return new CompactType<>(
+                columns.typeName(),
+                new WorkerRoster(),
+                in -> WorkerRoster.of(columns.read(in), extras.read(in)),
+                (out, roster) -> {
+                    columns.write(out, roster.snapshot());
+                    extras.write(out, roster.extras());
+                });
+    }
 }

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.model.mailbox;
 
-import dev.dispatch.grid.roster.LargeArrays;
+import dev.dispatch.engine.model.roster.LargeArrays;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;

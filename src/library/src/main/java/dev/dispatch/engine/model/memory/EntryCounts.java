@@ -1,7 +1,7 @@
 package dev.dispatch.engine.model.memory;
 
+import dev.dispatch.engine.model.roster.LargeArrays;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.LargeArrays;
 import org.jspecify.annotations.Nullable;
 
 /** Running totals over the entries of a roster, so that metrics and the heap budget need no scan. */

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.model.memory;
 
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.Roster;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -163,7 +163,7 @@ final class RowCodec {
         void putTime(long time, long version) {
             if (time == WorkerEntry.NO_TURN) {
                 row[position++] = NO_TURN;
-            } else if (time == Roster.NEVER) {
+            } else if (time == WorkerSnapshot.NEVER) {
                 row[position++] = NEVER;
             } else {
                 row[position++] = SINCE_VERSION;
@@ -174,7 +174,7 @@ final class RowCodec {
         long getTime(long version) {
             return switch (row[position++]) {
                 case NO_TURN -> WorkerEntry.NO_TURN;
-                case NEVER -> Roster.NEVER;
+                case NEVER -> WorkerSnapshot.NEVER;
                 default -> version + get();
             };
         }

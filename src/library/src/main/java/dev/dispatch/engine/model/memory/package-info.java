@@ -2,8 +2,8 @@
  * The data structures that keep a roster small and fast. The main path can be read without them.
  *
  * <p>{@link PackedEntries} packs each waiting worker into one byte array, and {@link DeadlineIndex} finds the worker
- * that is due first. {@link UnsavedMail} keeps only the last unsaved change of each message, and
- * {@link HashedTombstoneTable} remembers ended workers in a few bytes each.
+ * that is due first. {@link UnsavedMail} keeps only the last unsaved change of each message, and {@link Tombstones}
+ * remembers ended workers in a few bytes each.
  */
 @NullMarked
 package dev.dispatch.engine.model.memory;

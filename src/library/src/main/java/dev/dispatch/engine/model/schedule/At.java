@@ -1,8 +1,8 @@
 package dev.dispatch.engine.model.schedule;
 
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
-import dev.dispatch.grid.roster.Roster;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -63,7 +63,7 @@ public final class At extends Timing {
 
     @Override
     long next(long dueAt, long now) {
-        return time > dueAt ? time : Roster.NEVER;
+        return time > dueAt ? time : WorkerSnapshot.NEVER;
     }
 
     @Override
@@ -73,7 +73,7 @@ public final class At extends Timing {
 
     @Override
     long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread) {
-        return truncated > lastDueAt ? Math.max(time, now) : Roster.NEVER;
+        return truncated > lastDueAt ? Math.max(time, now) : WorkerSnapshot.NEVER;
     }
 
     /**
@@ -88,8 +88,8 @@ public final class At extends Timing {
             return super.afterDeploy(before, lastDueAt, now, spread);
         }
         // A deadline that keeps its old fingerprint gets the new time by the next update
-        if (before.at() == Roster.NEVER) {
-            return truncated > lastDueAt ? before : Deadline.planned(Roster.NEVER, fingerprint);
+        if (before.at() == WorkerSnapshot.NEVER) {
+            return truncated > lastDueAt ? before : Deadline.planned(WorkerSnapshot.NEVER, fingerprint);
         }
         boolean staysAsItIs = time > before.at() || (truncated <= lastDueAt && !isUnknown);
         return staysAsItIs ? before : super.afterDeploy(before, lastDueAt, now, spread);

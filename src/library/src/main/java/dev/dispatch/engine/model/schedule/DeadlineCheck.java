@@ -3,10 +3,9 @@ package dev.dispatch.engine.model.schedule;
 import static dev.dispatch.engine.model.schedule.WallClock.TOLERANCE_MILLIS;
 
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +23,7 @@ public final class DeadlineCheck {
     /** Corrects the deadline of a worker that waits for its next turn. */
     public static Deadline ofWaiting(WorkerSnapshot worker, Deadline deadline, Timing timing, long now) {
         WorkerEntry entry = WorkerEntry.of(worker);
-        if (deadline.at() == Roster.NEVER) {
+        if (deadline.at() == WorkerSnapshot.NEVER) {
             return deadline;
         }
         if (deadline.isPlanned() && timing.isScheduleOf(deadline)) {
@@ -75,7 +74,7 @@ public final class DeadlineCheck {
         long former = entry.plannedAt();
         boolean isPulledIn = dueAt < reached - TOLERANCE_MILLIS
                 && reached <= former
-                && former != Roster.NEVER
+                && former != WorkerSnapshot.NEVER
                 && !entry.hasUsedUpAttempts(); // a GiveUpHandler keeps the deadline of the last attempt
         if (!isPulledIn || now < reached) {
             return null;

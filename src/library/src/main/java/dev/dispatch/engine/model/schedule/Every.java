@@ -1,8 +1,8 @@
 package dev.dispatch.engine.model.schedule;
 
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.ScheduleType;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.Roster;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -82,7 +82,7 @@ public final class Every extends Timing {
     }
 
     private long following(long dueAt) {
-        return interval == ENDLESS ? Roster.NEVER : roundDown(dueAt + interval);
+        return interval == ENDLESS ? WorkerSnapshot.NEVER : roundDown(dueAt + interval);
     }
 
     /** Workers with the same interval share deadlines, so that more turns begin at once, which is cheaper. */

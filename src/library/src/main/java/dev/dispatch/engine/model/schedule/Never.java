@@ -1,7 +1,7 @@
 package dev.dispatch.engine.model.schedule;
 
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.ScheduleType;
-import dev.dispatch.grid.roster.Roster;
 
 /** No scheduled turns. The worker takes a turn only on request. */
 public final class Never extends Timing {
@@ -16,21 +16,21 @@ public final class Never extends Timing {
 
     @Override
     long first(long now, double spread) {
-        return Roster.NEVER;
+        return WorkerSnapshot.NEVER;
     }
 
     @Override
     long next(long dueAt, long now) {
-        return Roster.NEVER;
+        return WorkerSnapshot.NEVER;
     }
 
     @Override
     long nextAfterUpdate(long dueAt, long lastDueAt, long now) {
-        return Roster.NEVER;
+        return WorkerSnapshot.NEVER;
     }
 
     @Override
     long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread) {
-        return Roster.NEVER;
+        return WorkerSnapshot.NEVER;
     }
 }

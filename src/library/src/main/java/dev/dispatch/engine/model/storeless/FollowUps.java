@@ -2,9 +2,9 @@ package dev.dispatch.engine.model.storeless;
 
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.mailbox.UsedKeys;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.grid.roster.Roster;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -110,7 +110,7 @@ public final class FollowUps {
     }
 
     public long nextReportAt() {
-        return byId.isEmpty() ? Roster.NEVER : Math.max(0, reportAt);
+        return byId.isEmpty() ? WorkerSnapshot.NEVER : Math.max(0, reportAt);
     }
 
     // At the target

@@ -4,11 +4,10 @@ import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.MailChange;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.MailSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -19,7 +18,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the mail of the two sides of a split, without a store. The mailbox, the keys and the follow-ups of a worker
@@ -38,7 +39,7 @@ public final class MailMerge {
             .thenComparingInt(Envelope::attempts)
             .thenComparing(Envelope::failure);
 
-    private final Roster merged;
+    private final Function<String, @Nullable WorkerSnapshot> merged;
     private final Map<UUID, Envelope> messages = new HashMap<>();
     private final List<UsedKey> keys = new ArrayList<>();
     private final List<Reply> replies = new ArrayList<>();
@@ -47,12 +48,12 @@ public final class MailMerge {
     private final Set<UUID> unreported = new TreeSet<>();
     private long lastPosition;
 
-    /** {@code merged} already has the workers of both sides. */
-    public MailMerge(Roster merged) {
+    /** {@code merged} finds a worker in the roster that already has the workers of both sides. */
+    public MailMerge(Function<String, @Nullable WorkerSnapshot> merged) {
         this.merged = merged;
     }
 
-    public void add(Roster side, MailSnapshot mail) {
+    public void add(Function<String, @Nullable WorkerSnapshot> side, MailSnapshot mail) {
         Predicate<MailChange> hasWon = change -> hasWon(side, change.name());
         for (Envelope envelope : mail.messages()) {
             Envelope kept =
@@ -71,9 +72,9 @@ public final class MailMerge {
     }
 
     /** True for both sides if they agree, and for a side that has no such worker. */
-    private boolean hasWon(Roster side, String name) {
-        WorkerSnapshot own = side.findAsStored(name);
-        WorkerSnapshot winner = merged.findAsStored(name);
+    private boolean hasWon(Function<String, @Nullable WorkerSnapshot> side, String name) {
+        WorkerSnapshot own = side.apply(name);
+        WorkerSnapshot winner = merged.apply(name);
         return own == null
                 || (winner != null
                         && own.enlistedAt() == winner.enlistedAt()
@@ -96,7 +97,7 @@ public final class MailMerge {
 
     /** A running message must stay the first in its mailbox. */
     private boolean isRunning(Envelope envelope) {
-        WorkerSnapshot worker = merged.findAsStored(envelope.name());
+        WorkerSnapshot worker = merged.apply(envelope.name());
         WorkerEntry.Attempt attempt =
                 worker == null ? null : WorkerEntry.of(worker).attempt();
         return attempt != null

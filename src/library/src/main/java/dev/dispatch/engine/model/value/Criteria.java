@@ -1,7 +1,7 @@
 package dev.dispatch.engine.model.value;
 
-import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerSearch.Filter.Condition;
+import dev.dispatch.engine.model.roster.WorkerOrder;
+import dev.dispatch.engine.model.roster.WorkerSearch.Filter.Condition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

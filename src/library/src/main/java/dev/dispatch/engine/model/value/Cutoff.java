@@ -1,6 +1,6 @@
 package dev.dispatch.engine.model.value;
 
-import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 
 /**
  * Decides which turns are cutoffs. A cutoff follows all messages that were sent to its worker by its deadline. For

@@ -1,9 +1,8 @@
 package dev.dispatch.engine.model.value;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.grid.roster.Placement;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.roster.Sender;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
 public record Exchange(
-        Placement here,
+        Sender here,
         UUID process,
         String host,
         @Nullable Request request,
@@ -47,7 +46,7 @@ public record Exchange(
 
     /** An exchange of a process that is not stopping, and whose wall clock has the time of the cluster. */
     public Exchange(
-            Placement here,
+            Sender here,
             UUID process,
             String host,
             @Nullable Request request,
@@ -65,12 +64,12 @@ public record Exchange(
                 running,
                 epoch,
                 false,
-                here.since().toEpochMilli());
+                here.now().toEpochMilli());
     }
 
     /** The time of this exchange, in epoch milliseconds. */
     public long now() {
-        return here.since().toEpochMilli();
+        return here.now().toEpochMilli();
     }
 
     /** This exchange without its request, for a roster that has moved to another process. */
@@ -144,7 +143,8 @@ public record Exchange(
      * @param revoked the running attempts whose results will be refused
      * @param nextTurnAt when the next turn is due that no process has yet
      * @param nextCallAt when a request that {@linkplain Request#skipsBacklog skips the backlog} can get an attempt
-     * @param waitingSince since when the oldest due turn has been unable to begin; {@link Roster#NEVER} if none is
+     * @param waitingSince since when the oldest due turn has been unable to begin; {@link WorkerSnapshot#NEVER} if none
+     *     is
      * @param hasSuspect whether the turn of a suspect is due that no process has yet
      * @param awaitsSave whether a due turn waits for the store
      * @param recordedAt the number of the mark that the store should have before these turns begin; 0 if they need not
@@ -167,7 +167,7 @@ public record Exchange(
             Map<String, List<Envelope>> pipelines) {
         /** An answer to a process that is not the owner. */
         public Answer(long[] revoked) {
-            this(revoked, Roster.NEVER, Roster.NEVER, false);
+            this(revoked, WorkerSnapshot.NEVER, WorkerSnapshot.NEVER, false);
         }
 
         private Answer(long[] revoked, long nextTurnAt, long waitingSince, boolean isAtHome) {
@@ -175,7 +175,7 @@ public record Exchange(
                     List.of(),
                     revoked,
                     nextTurnAt,
-                    Roster.NEVER,
+                    WorkerSnapshot.NEVER,
                     waitingSince,
                     false,
                     false,

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.model.value;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
-import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSelection;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.model.value;
 
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.engine.model.roster.RosterId;
 import java.util.Optional;
 import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;

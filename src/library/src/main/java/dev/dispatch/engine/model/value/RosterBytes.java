@@ -1,7 +1,7 @@
 package dev.dispatch.engine.model.value;
 
 import dev.dispatch.engine.model.history.History;
-import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 
 /**
  * The estimated heap for one replica of a roster, by what fills it. {@code messages} includes their keys, replies and

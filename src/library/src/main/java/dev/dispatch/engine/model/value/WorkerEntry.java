@@ -4,9 +4,8 @@ import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.SortKeys;
-import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.roster.SortKeys;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -185,7 +184,7 @@ public record WorkerEntry(
     /**
      * When a worker is due, and why. Times are in epoch milliseconds.
      *
-     * @param at when its next turn is due; {@link Roster#NEVER} if none is
+     * @param at when its next turn is due; {@link WorkerSnapshot#NEVER} if none is
      * @param schedule the fingerprint of the worker's schedule when the deadline was set; {@link #UNKNOWN} if an
      *     earlier version has stored the worker
      * @param plannedAt the time that the schedule gave. It is later than {@code at} while an extra turn is due. If a
@@ -201,7 +200,7 @@ public record WorkerEntry(
 
         /** A deadline that overrides a schedule. */
         public static Deadline chosen(long at, long schedule) {
-            return new Deadline(at, schedule, at == Roster.NEVER ? NO_TURN : Roster.NEVER);
+            return new Deadline(at, schedule, at == WorkerSnapshot.NEVER ? NO_TURN : WorkerSnapshot.NEVER);
         }
 
         public boolean isPlanned() {

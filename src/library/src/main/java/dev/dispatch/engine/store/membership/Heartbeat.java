@@ -1,5 +1,7 @@
 package dev.dispatch.engine.store.membership;
 
+import dev.dispatch.engine.member.HostName;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.tables.HeartbeatTimes;
 import dev.dispatch.engine.store.tables.InstanceTable;
 import dev.dispatch.engine.store.tables.InstanceTable.ClusterRow;
@@ -8,8 +10,6 @@ import dev.dispatch.engine.store.tables.InstanceTable.Identity;
 import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
 import dev.dispatch.engine.store.tables.MemberList;
 import dev.dispatch.engine.store.tables.PauseTable;
-import dev.dispatch.grid.member.HostName;
-import dev.dispatch.grid.sql.StoreException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.store.membership;
 
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.membership.LocalMember.Peer;
 import dev.dispatch.engine.store.tables.HeartbeatTimes;
 import dev.dispatch.engine.store.tables.InstanceTable.InstanceRow;
 import dev.dispatch.engine.store.tables.MemberList;
-import dev.dispatch.grid.sql.StoreException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;

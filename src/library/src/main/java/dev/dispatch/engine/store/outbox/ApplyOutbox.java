@@ -1,20 +1,21 @@
 package dev.dispatch.engine.store.outbox;
 
-import static dev.dispatch.grid.roster.ProcessedCommands.NO_ID;
+import static dev.dispatch.engine.model.roster.ProcessedCommands.NO_ID;
 
-import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand.UpdateWorker;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.OutboxHandler;
 import dev.dispatch.engine.model.RosterMail;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.roster.OutboxReceipt;
+import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow.Operation;
-import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.WorkerSelection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param limit of a mailbox
  */
 public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, long clusterTime)
-        implements WorkerCommand<long[]> {
+        implements RosterCommand<long[]> {
 
     public enum Result {
         WAITING,
@@ -111,7 +112,7 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
             return false;
         }
         if (change.waitsForRoom()) {
-            return row.is(Operation.ENLIST) && roster.findAsStored(name) != null; // a taken name needs no room
+            return row.is(Operation.ENLIST) && roster.find(name) != null; // a taken name needs no room
         }
         switch (Operation.valueOf(row.operation())) {
             case SEND -> {

@@ -1,18 +1,18 @@
 package dev.dispatch.engine.store.outbox;
 
 import dev.dispatch.engine.cluster.RosterRequests;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.roster.OutboxReceipt;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerLookupResult;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxPage.Rest;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerLookupResult;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.outbox;
 
-import static dev.dispatch.grid.member.RecordCodec.recordType;
+import static dev.dispatch.engine.member.RecordCodec.recordType;
 
+import dev.dispatch.engine.member.CompactType;
 import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.grid.member.CompactType;
 import java.util.List;
 
 /** The Compact types of the commands that the outbox sends to rosters. */

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.store.outbox;
 
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.roster.OutboxReceipt;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.RosterId;
 import org.jspecify.annotations.Nullable;
 
 /**

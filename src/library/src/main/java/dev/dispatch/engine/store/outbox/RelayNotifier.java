@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.cluster.BatchingRosters;
+import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.model.value.WorkerId;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  *
  * @param rosters of any kind, because all kinds share the same partitions
  */
-public record RelayNotifier(BatchingRosters rosters) {
+public record RelayNotifier(Rosters rosters) {
 
     /**
      * The most workers that one wake-up call names. With more, the commit is a fan-out. Its call names no workers, so

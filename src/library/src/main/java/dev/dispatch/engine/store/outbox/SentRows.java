@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.outbox;
 
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.ApplyOutbox.Result;
-import dev.dispatch.grid.roster.RosterId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

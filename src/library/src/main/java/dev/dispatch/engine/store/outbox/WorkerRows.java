@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.outbox;
 
+import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.grid.roster.OutboxReceipt;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.InvalidSettingsException;
-import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.sql.pool.ApplicationDatabase;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.InvalidSettingsException;
+import dev.dispatch.settings.StartRefusedException;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;

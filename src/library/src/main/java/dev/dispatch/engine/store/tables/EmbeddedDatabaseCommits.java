@@ -1,11 +1,11 @@
 package dev.dispatch.engine.store.tables;
 
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.dialect.Dialects;
 import dev.dispatch.engine.store.tables.FencedTable.Committed;
 import dev.dispatch.engine.store.tables.FencedTable.Outcome;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.Dialect;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.sql.dialect.Dialects;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;

@@ -1,8 +1,7 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.store.StoreTable;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.sql.Database;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -17,8 +16,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 /** Deletes the rows of finished and terminated workers when their retention is over, kind by kind. Not thread-safe. */
 public final class EndedWorkerCleanup implements FencedTable.Cleanup {
     /**
-     * How many ended workers of a kind are kept. Those that ended within {@link StoreTable#ENDS_MILLIS} are kept in any
-     * case.
+     * How many ended workers of a kind are kept. Those that ended within {@link FencedTable#ENDS_MILLIS} are kept in
+     * any case.
      */
     static final int MAX_KEPT = 1_000_000;
 
@@ -100,7 +99,7 @@ public final class EndedWorkerCleanup implements FencedTable.Cleanup {
         return database.write(jdbc -> JdbcClient.create(jdbc)
                 .sql(database.dialect().delete(WorkerColumn.UPSERT, condition, rows))
                 .param("kind", pass.kind())
-                .param("time", Math.min(pass.before(), now - StoreTable.ENDS_MILLIS))
+                .param("time", Math.min(pass.before(), now - FencedTable.ENDS_MILLIS))
                 .param("keys", keys)
                 .update());
     }

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.tables;
 
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.tables.FencedTable.Outcome;
 import dev.dispatch.engine.store.tables.FencedTable.StaleEpoch;
 import dev.dispatch.engine.store.tables.FencedTable.StaleMark;
-import dev.dispatch.grid.sql.StoreException;
 import java.sql.SQLException;
 import java.util.Optional;
 

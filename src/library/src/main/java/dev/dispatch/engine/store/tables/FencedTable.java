@@ -1,23 +1,35 @@
 package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.sql.session.WaitListener;
-import dev.dispatch.grid.store.StoreTable;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.session.WaitListener;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The table of an application, in which each save is a compare-and-set. */
-public interface FencedTable extends StoreTable {
+/**
+ * The table that the save loop loads and saves, in which each save is a compare-and-set. Only that loop calls it. Every
+ * method can throw a {@link StoreException}. The simulator has an implementation of its own.
+ */
+public interface FencedTable {
+    /**
+     * How long after its end a worker is still loaded, as a tombstone. No late command, save or merge needs an older
+     * tombstone.
+     */
+    long ENDS_MILLIS = 3_600_000;
+
+    /** A worker with its place in a table. */
+    record Row(RosterId roster, WorkerSnapshot worker) {}
 
     /** What came of a {@link #commit}. Unless it is {@link Committed}, nothing was written. */
     sealed interface Outcome {}
@@ -42,11 +54,38 @@ public interface FencedTable extends StoreTable {
         boolean runBatch(Set<RosterId> loaded, int rows, long now);
     }
 
+    Database database();
+
+    /** Creates or upgrades the tables, or refuses the store. Called again after each failure. */
+    void open();
+
+    /**
+     * Does periodic work, once a second and after each failure.
+     *
+     * @param loaded the rosters that this instance owns and has loaded
+     * @return the loaded rosters that need a full save
+     */
+    default Set<RosterId> maintain(Set<RosterId> loaded, long now) {
+        return Set.of();
+    }
+
+    /** Whether this instance, which owns these rosters, creates a deleted file again. Only one instance may. */
+    boolean createsFile(Set<RosterId> own);
+
+    /** How many rows to save at once. */
+    int batchSize();
+
+    /** The latest worker of a name, alive or not. */
+    Optional<WorkerSnapshot> find(RosterId roster, String name);
+
     List<Cleanup> cleanups();
 
     void reportWaitsTo(WaitListener listener);
 
-    @Override
+    /**
+     * Whether {@code next} is at least as recent as {@code old}, so that a save may overwrite {@code old}. Both have
+     * the same name.
+     */
     default boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
         if (next.enlistedAt() != old.enlistedAt()) {
             return next.enlistedAt() > old.enlistedAt();

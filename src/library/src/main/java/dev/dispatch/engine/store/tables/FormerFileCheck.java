@@ -1,10 +1,10 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.sql.dialect.Dialects;
-import dev.dispatch.grid.sql.pool.ConnectionPool;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.dialect.Dialects;
+import dev.dispatch.engine.sql.pool.ConnectionPool;
+import dev.dispatch.settings.StartRefusedException;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ public final class FormerFileCheck {
     /** Refuses the start if the file is new, and another file in its folder has living workers of these kinds. */
     public static void run(Path file, String cluster, Set<String> kinds) {
         File[] neighbors = file.toAbsolutePath().resolveSibling("").toFile().listFiles();
-        if (neighbors == null || Files.exists(file)) {
+        if (kinds.isEmpty() || neighbors == null || Files.exists(file)) {
             return;
         }
         List<String> former = Stream.of(neighbors)

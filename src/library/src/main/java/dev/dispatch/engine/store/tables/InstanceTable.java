@@ -1,10 +1,10 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.grid.member.MemberConfig;
-import dev.dispatch.grid.member.network.MemberAddresses;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.StatementPipeline;
-import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.engine.member.MemberConfig;
+import dev.dispatch.engine.member.network.MemberAddresses;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.StatementPipeline;
+import dev.dispatch.engine.sql.StoreException;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.ResultSet;

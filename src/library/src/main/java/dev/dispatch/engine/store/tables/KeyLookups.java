@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.mailbox.StoredKeys;
-import dev.dispatch.grid.sql.Database;
+import dev.dispatch.engine.sql.Database;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,12 +2,12 @@ package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.roster.OutboxReceipt;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.Upsert;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.PendingRow;
-import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.Upsert;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,13 +1,13 @@
 package dev.dispatch.engine.store.tables;
 
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.Mark;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.Dialect;
-import dev.dispatch.grid.sql.StatementPipeline;
-import dev.dispatch.grid.sql.dialect.Dialects;
-import dev.dispatch.grid.sql.dialect.MysqlDialect;
-import dev.dispatch.grid.sql.dialect.PostgresqlDialect;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.engine.sql.StatementPipeline;
+import dev.dispatch.engine.sql.dialect.Dialects;
+import dev.dispatch.engine.sql.dialect.MysqlDialect;
+import dev.dispatch.engine.sql.dialect.PostgresqlDialect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.cluster.KindPause;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.StatementPipeline;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.Upsert;
 import dev.dispatch.engine.store.tables.InstanceTable.ClusterRow;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.StatementPipeline;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.sql.Upsert;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Instant;
 import java.util.Collections;

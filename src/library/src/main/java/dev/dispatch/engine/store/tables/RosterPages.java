@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.Dialect;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.store.tables;
 
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.StoreLocation;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.TableNames;
-import dev.dispatch.grid.sql.dialect.Dialects;
-import dev.dispatch.grid.sql.pool.ApplicationDatabase;
-import dev.dispatch.grid.sql.pool.ConnectionPool;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.TableNames;
+import dev.dispatch.engine.sql.dialect.Dialects;
+import dev.dispatch.engine.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.sql.pool.ConnectionPool;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.StoreLocation;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;

@@ -1,16 +1,16 @@
 package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.mailbox.StoredOutbox;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.WorkerName;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.outbox.table.DeadRowScanner;
 import dev.dispatch.engine.store.outbox.table.OutboxLookups;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
 import dev.dispatch.engine.store.outbox.table.OutboxTable.Backlog;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerName;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.List;
 import java.util.Map;
@@ -66,9 +66,9 @@ public final class StoreReader {
      * @param page from 0
      * @throws WorkersUnavailableException if the database fails, or does not answer within 10 s
      */
-    public Roster.Slice listEnded(String kind, String search, long since, int page, int size) {
+    public Slice listEnded(String kind, String search, long since, int page, int size) {
         return matchesNoName(search)
-                ? new Roster.Slice(0, 0, List.of())
+                ? new Slice(0, 0, List.of())
                 : lookUp(lookups, () -> queries.listEnded(kind, search, since, page, size));
     }
 

@@ -1,12 +1,10 @@
 package dev.dispatch.engine.store.tables;
 
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.Tombstone;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.Upsert;
+import dev.dispatch.engine.sql.Upsert;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -33,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Append the script with its column to {@code LATER_SCRIPTS} in {@link WorkerSchema}.
  *   <li>Copy the field in the simulator's {@code SimulatedRows.stored}, and add the script to
  *       {@code ApplicationDatabaseTests} and {@code ApplicationPoolTests}.
- *   <li>Name the script in the changelog and in {@code docs/upgrading.md}.
+ *   <li>Name the script in the changelog.
  * </ol>
  *
  * <p>Take care with H2: it adds a column by copying the table, and with {@code IGNORECASE=TRUE} the copy loses the case
@@ -61,11 +59,11 @@ enum WorkerColumn {
 
     // Turns
     TURN(row -> row.worker.turns()),
-    NEXT_TURN_AT(row -> nullIf(row.worker.nextTurnAt(), Roster.NEVER)),
+    NEXT_TURN_AT(row -> nullIf(row.worker.nextTurnAt(), WorkerSnapshot.NEVER)),
     LAST_TURN_AT(row -> nullIf(row.entry.lastDueAt(), WorkerEntry.NO_TURN)),
     TOOK_MILLIS(row -> row.entry.tookMillis()),
     SCHEDULE(row -> row.entry.schedule()),
-    PLANNED_AT(row -> nullIf(row.entry.plannedAt(), Roster.NEVER)),
+    PLANNED_AT(row -> nullIf(row.entry.plannedAt(), WorkerSnapshot.NEVER)),
     PAUSED(row -> flag(row.entry.paused())),
     ATTEMPTS(row -> new AttemptsColumn(
                     row.entry.runs(),
@@ -85,7 +83,7 @@ enum WorkerColumn {
     // The beginning and the end
     ENLISTED_AT(row -> row.worker.enlistedAt()),
     ENDED_AT(row -> row.worker.isAlive() ? null : row.worker.endedAt()),
-    FINISHED(row -> row.worker.cause() == null ? null : flag(row.worker.cause() == Tombstone.Cause.FALLEN));
+    FINISHED(row -> row.worker.cause() == null ? null : flag(row.worker.cause() == WorkerSnapshot.Cause.FALLEN));
 
     static final String TABLE = "dispatch_workers";
 
@@ -141,7 +139,7 @@ enum WorkerColumn {
                 readFailure(row),
                 attempts.running(),
                 SCHEDULE.getLong(row),
-                PLANNED_AT.getLongOr(row, Roster.NEVER),
+                PLANNED_AT.getLongOr(row, WorkerSnapshot.NEVER),
                 EDIT.getInt(row),
                 attempts.history());
         long endedAt = ENDED_AT.getLong(row);
@@ -150,7 +148,7 @@ enum WorkerColumn {
                 entry,
                 ENLISTED_AT.getLong(row),
                 TURN.getInt(row),
-                NEXT_TURN_AT.getLongOr(row, Roster.NEVER),
+                NEXT_TURN_AT.getLongOr(row, WorkerSnapshot.NEVER),
                 endedAt,
                 endedAt == 0 ? null : readCauseOfEnd(row));
     }
@@ -176,9 +174,9 @@ enum WorkerColumn {
                         CAUSE.getLong(row));
     }
 
-    private static Tombstone.@Nullable Cause readCauseOfEnd(ResultSet row) throws SQLException {
+    private static WorkerSnapshot.@Nullable Cause readCauseOfEnd(ResultSet row) throws SQLException {
         boolean isFinished = FINISHED.getFlag(row);
-        return row.wasNull() ? null : isFinished ? Tombstone.Cause.FALLEN : Tombstone.Cause.TERMINATED;
+        return row.wasNull() ? null : isFinished ? WorkerSnapshot.Cause.FALLEN : WorkerSnapshot.Cause.TERMINATED;
     }
 
     String sqlName() {

@@ -2,11 +2,11 @@ package dev.dispatch.engine.store.tables;
 
 import static dev.dispatch.engine.store.tables.WorkerColumn.UPSERT;
 
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.Dialect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +59,7 @@ public final class WorkerQueries {
     }
 
     /** Reads the page for {@link StoreReader#listEnded}, which explains the parameters. */
-    Roster.Slice listEnded(String kind, String search, long since, int page, int size) {
+    Slice listEnded(String kind, String search, long since, int page, int size) {
         List<Object> values = new ArrayList<>(List.of(kind, since));
         String names = "SELECT ended_at, name FROM dispatch_workers WHERE kind = ? AND ended_at >= ?"
                 + (search.isEmpty() ? "" : " AND " + contains("name", search, values))
@@ -70,7 +70,7 @@ public final class WorkerQueries {
             List<End> ends =
                     jdbc.query(names, (row, index) -> new End(row.getLong(1), row.getString(2)), values.toArray());
             List<End> shown = ends.stream().skip((long) page * size).limit(size).toList();
-            return new Roster.Slice(ends.size(), 0, shown.isEmpty() ? List.of() : read(jdbc, kind, shown));
+            return new Slice(ends.size(), 0, shown.isEmpty() ? List.of() : read(jdbc, kind, shown));
         });
     }
 

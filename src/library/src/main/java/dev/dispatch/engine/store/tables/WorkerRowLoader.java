@@ -2,14 +2,13 @@ package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.store.StoreTable;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
@@ -61,7 +60,7 @@ final class WorkerRowLoader {
         RosterPages.WORKERS.<Optional<WorkerSnapshot>>read(
                 database,
                 empty.keySet(),
-                COLUMNS.replace(":since", String.valueOf(now - StoreTable.ENDS_MILLIS)),
+                COLUMNS.replace(":since", String.valueOf(now - FencedTable.ENDS_MILLIS)),
                 (row, index) -> row.getString("state") == null ? Optional.empty() : Optional.of(WorkerColumn.read(row)),
                 (id, worker) -> worker.ifPresent(found -> restore(found, rosters.apply(id))),
                 complete -> {

@@ -2,12 +2,12 @@ package dev.dispatch.engine.store.tables;
 
 import static dev.dispatch.engine.store.tables.WorkerColumn.TABLE;
 
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.Dialect;
-import dev.dispatch.grid.sql.SchemaMigrations;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.sql.TableNames;
-import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.engine.sql.SchemaMigrations;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.TableNames;
+import dev.dispatch.engine.sql.dialect.Dialects;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashSet;

@@ -3,15 +3,15 @@ package dev.dispatch.engine.store.tables;
 import static dev.dispatch.engine.store.tables.WorkerColumn.TABLE;
 
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.CallTimes;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.pool.EmbeddedDatabaseCheck;
+import dev.dispatch.engine.sql.session.WaitListener;
 import dev.dispatch.engine.store.tables.KeyTable.ExpiredKeyCleanup;
-import dev.dispatch.grid.roster.CallTimes;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.pool.EmbeddedDatabaseCheck;
-import dev.dispatch.grid.sql.session.WaitListener;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +43,7 @@ public class WorkerTable implements FencedTable {
     private final WorkerRowLoader pages;
     private final EmbeddedDatabaseCommits embedded;
     private final EndedWorkerCleanup cleanup;
+    private final @Nullable WorkerImport<?> workerImport;
 
     /** The kinds of this application. Null once the table has been checked for workers of other kinds. */
     private @Nullable Set<String> kindsToCheck;
@@ -54,6 +55,12 @@ public class WorkerTable implements FencedTable {
 
     /** Does not connect. */
     public WorkerTable(WorkerSchema schema, String cluster) {
+        this(schema, cluster, null);
+    }
+
+    /** Does not connect. Each {@link #open} runs the import if it is due. */
+    public WorkerTable(WorkerSchema schema, String cluster, @Nullable WorkerImport<?> workerImport) {
+        this.workerImport = workerImport;
         this.database = schema.database();
         this.cluster = cluster;
         this.schema = schema;
@@ -75,7 +82,12 @@ public class WorkerTable implements FencedTable {
             database.requireUndamaged(TABLE); // not the tables of the application
             database.requireExactNames();
         }
-        schema.upgradeFrom(version);
+        Runnable upgrade = () -> schema.upgradeFrom(version);
+        if (workerImport == null) {
+            upgrade.run();
+        } else {
+            workerImport.runIfDue(database, upgrade);
+        }
         if (!wasOpened) {
             schema.requireAccess();
             embedded.sync();

@@ -1,13 +1,13 @@
 package dev.dispatch.engine.turn.deploy;
 
-import dev.dispatch.engine.cluster.BatchingRosters;
+import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.model.roster.WorkerOrder;
+import dev.dispatch.engine.model.roster.WorkerSearch;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.WorkerOrder;
-import dev.dispatch.grid.roster.WorkerSearch;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.worker.Workers;
 import java.util.List;
 import java.util.Map;
@@ -27,15 +27,14 @@ public final class NamingStrategyCheck {
     private NamingStrategyCheck() {}
 
     /**
-     * Checks a sample from the other instances, or else from the store. Must be called before this instance loads
+     * Checks a sample from the store, or else from the other instances. Must be called before this instance loads
      * rosters.
      */
-    public static void run(
-            WorkerKind<?> kind, BatchingRosters rosters, boolean hasOthers, Optional<WorkerStore> store) {
-        List<byte[]> states = hasOthers ? sample(rosters) : List.of();
-        if (states.isEmpty() && store.isPresent()) {
-            states = store.get().sampleStates(kind.name());
-        }
+    public static void run(WorkerKind<?> kind, Rosters rosters, boolean hasOthers, Optional<WorkerStore> store) {
+        // The others answer late while their rosters move, as when several instances start together
+        List<byte[]> states = store.filter(opened -> opened.status().failure() == null)
+                .map(opened -> opened.sampleStates(kind.name()))
+                .orElseGet(() -> hasOthers ? sample(rosters) : List.of());
         List<String> mismatches = states.stream()
                 .map(state -> kind.codec().namingMismatch(state))
                 .filter(Objects::nonNull)
@@ -48,7 +47,7 @@ public final class NamingStrategyCheck {
     }
 
     /** One state of each roster; none if the rosters do not answer soon. */
-    private static List<byte[]> sample(BatchingRosters rosters) {
+    private static List<byte[]> sample(Rosters rosters) {
         WorkerSearch any = new WorkerSearch("", WorkerOrder.NAME, false, null);
         return rosters
                 .submit(rosters.all(), new RosterQuery.SelectWorkers(any, 1))

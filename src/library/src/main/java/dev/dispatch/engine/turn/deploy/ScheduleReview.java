@@ -1,15 +1,15 @@
 package dev.dispatch.engine.turn.deploy;
 
+import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.DeadlineCheck;
 import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.grid.registry.RosterClient;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;

@@ -8,6 +8,8 @@ import java.util.function.LongSupplier;
  *
  * <p>"Nearly full" is relative: the turns may take two thirds of what was free before they began. So garbage and states
  * do not slow down turns that only wait, and one turn can always run. Not thread-safe, except for {@link #limit}.
+ *
+ * <p>It forces no garbage collection, which could pause the instance until the cluster evicts it.
  */
 public final class HeapThrottle {
     /** The time that new turns get to allocate, before more turns follow. */

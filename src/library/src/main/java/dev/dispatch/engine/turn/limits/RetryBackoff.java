@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn.limits;
 
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.settings.WorkerSettings;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;

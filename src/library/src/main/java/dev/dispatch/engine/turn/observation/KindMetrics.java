@@ -1,12 +1,12 @@
 package dev.dispatch.engine.turn.observation;
 
 import dev.dispatch.engine.cluster.KindPause;
+import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.TurnResult;
-import dev.dispatch.grid.metrics.Meters;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn.recurring;
 
-import dev.dispatch.grid.settings.UnitCheck;
+import dev.dispatch.settings.UnitCheck;
 import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.Schedule;
 import java.time.DateTimeException;

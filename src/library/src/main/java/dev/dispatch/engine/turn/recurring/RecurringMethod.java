@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn.recurring;
 
+import dev.dispatch.engine.model.roster.WorkerName;
 import dev.dispatch.engine.settings.KindSettings;
-import dev.dispatch.grid.roster.WorkerName;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.worker.Recurring;
 import java.lang.reflect.Method;
 import java.util.ArrayList;

@@ -9,13 +9,13 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.ReplicatingClient;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.instances.Gate;
+import dev.dispatch.engine.instances.Instance;
+import dev.dispatch.engine.instances.PermitSource;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
-import dev.dispatch.grid.cluster.Gate;
-import dev.dispatch.grid.cluster.Instance;
-import dev.dispatch.grid.cluster.PermitSource;
-import dev.dispatch.grid.registry.RosterQuery;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.WorkerWatch;
 import dev.dispatch.worker.Workers;
@@ -79,7 +79,7 @@ class WatchPollerTests {
         unblocked.complete(true);
     }
 
-    private CompletableFuture<Roster.Slice> read(int key, RosterQuery.FindWorkers query) {
+    private CompletableFuture<Slice> read(int key, RosterQuery.FindWorkers query) {
         List<String> names = query.names();
         reads.add(new Read(names, System.nanoTime()));
         return owners.getOrDefault(key, CompletableFuture.completedFuture(true))
@@ -87,13 +87,13 @@ class WatchPollerTests {
                         .filter(sizes::containsKey)
                         .map(this::snapshot)
                         .toList())
-                .thenApply(found -> new Roster.Slice(found.size(), 0, found));
+                .thenApply(found -> new Slice(found.size(), 0, found));
     }
 
     private WorkerSnapshot snapshot(String name) {
         byte[] state = new byte[Objects.requireNonNull(sizes.get(name))];
-        WorkerEntry entry = new WorkerEntry(state, WorkerEntry.Deadline.planned(Roster.NEVER, 1), 0);
-        return new WorkerSnapshot(name, entry, 0, 0, Roster.NEVER, 0, null);
+        WorkerEntry entry = new WorkerEntry(state, WorkerEntry.Deadline.planned(WorkerSnapshot.NEVER, 1), 0);
+        return new WorkerSnapshot(name, entry, 0, 0, WorkerSnapshot.NEVER, 0, null);
     }
 
     private void record(@Nullable WorkerSnapshot worker) {

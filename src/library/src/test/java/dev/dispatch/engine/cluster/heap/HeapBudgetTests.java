@@ -3,8 +3,8 @@ package dev.dispatch.engine.cluster.heap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.RosterBytes;
-import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.worker.InsufficientMemoryException;
 import java.util.List;
 import java.util.Map;

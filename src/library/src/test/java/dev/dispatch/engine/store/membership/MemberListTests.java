@@ -3,8 +3,8 @@ package dev.dispatch.engine.store.membership;
 import static dev.dispatch.engine.store.membership.ScriptedCluster.together;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.store.membership.ScriptedCluster.Node;
-import dev.dispatch.grid.cluster.Permit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.store.membership;
 
+import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.store.membership.LocalMember.Peer;
 import dev.dispatch.engine.store.tables.ClockedInstanceTable;
 import dev.dispatch.engine.store.tables.InstanceTable.Identity;
 import dev.dispatch.engine.store.tables.MemberList;
-import dev.dispatch.grid.cluster.Permit;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -11,11 +11,11 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.RosterRequests;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.OutboxReceipt;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
-import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.RosterId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,10 +6,10 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import com.hazelcast.cluster.Member;
-import dev.dispatch.engine.cluster.BatchingRosters;
+import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier.WakeUp;
-import dev.dispatch.grid.roster.RosterId;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class RelayNotifierTests {
 
-    private final BatchingRosters rosters = mock();
+    private final Rosters rosters = mock();
     private final RelayNotifier notifier = new RelayNotifier(rosters);
     private final Member even = mock();
     private final Member odd = mock();

@@ -7,18 +7,18 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
+import dev.dispatch.engine.metrics.Meters;
+import dev.dispatch.engine.metrics.TaskFailures;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.outbox.table.OutboxRows;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.metrics.Meters;
-import dev.dispatch.grid.metrics.TaskFailures;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;
@@ -205,6 +205,7 @@ class ApplicationPoolTests {
                                         "dispatch.store.password=" + PostgresqlServer.PASSWORD),
                         Set.of(),
                         isApplication ? new StaticListableBeanFactory(Map.of("pool", pool)) : null,
+                        null,
                         new TaskFailures(Meters.NONE))
                 .orElseThrow();
         List<Map<String, Object>> before = sql.queryForList(sessions);

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;

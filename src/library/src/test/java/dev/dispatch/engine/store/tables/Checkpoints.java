@@ -2,12 +2,12 @@ package dev.dispatch.engine.store.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.model.roster.OutboxReceipt;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.store.tables.FencedTable.Committed;
-import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,12 +2,12 @@ package dev.dispatch.engine.store.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.metrics.Meters;
+import dev.dispatch.engine.metrics.TaskFailures;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.metrics.Meters;
-import dev.dispatch.grid.metrics.TaskFailures;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
@@ -62,7 +62,7 @@ class DriverTests {
                     "dispatch.store.username=" + PostgresqlServer.USER,
                     "dispatch.store.password=" + PostgresqlServer.PASSWORD);
             try {
-                WorkerStore.open(settings, Set.of(), isOwn ? beans : null, new TaskFailures(Meters.NONE))
+                WorkerStore.open(settings, Set.of(), isOwn ? beans : null, null, new TaskFailures(Meters.NONE))
                         .orElseThrow()
                         .stop();
                 return "opened";

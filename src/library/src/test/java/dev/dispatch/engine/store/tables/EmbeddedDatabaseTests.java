@@ -9,11 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.sql.pool.EmbeddedDatabaseCheck;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.sql.pool.ApplicationDatabase;
-import dev.dispatch.grid.sql.pool.EmbeddedDatabaseCheck;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.TestSettings;
 import java.io.IOException;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.model.mailbox.UsedKey;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.sql.dialect.Dialects;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.dialect.Dialects;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.store.tables;
 
+import dev.dispatch.engine.metrics.Meters;
+import dev.dispatch.engine.metrics.TaskFailures;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.fixtures.DispatchExtension;
-import dev.dispatch.grid.metrics.Meters;
-import dev.dispatch.grid.metrics.TaskFailures;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.settings.DispatchProperties;
-import dev.dispatch.grid.sql.pool.ApplicationDatabase;
+import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.TestSettings;
 import java.util.Map;
@@ -44,7 +44,7 @@ public final class OpenStores extends DispatchExtension {
     }
 
     WorkerStore store(DispatchProperties settings, @Nullable ListableBeanFactory application) {
-        WorkerStore store = WorkerStore.open(settings, Set.of(), application, new TaskFailures(Meters.NONE))
+        WorkerStore store = WorkerStore.open(settings, Set.of(), application, null, new TaskFailures(Meters.NONE))
                 .orElseThrow();
         closeLater(store::close);
         return store;

@@ -3,8 +3,8 @@ package dev.dispatch.engine.store.tables;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.cluster.KindPause;
+import dev.dispatch.engine.sql.Database;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.sql.Database;
 import dev.dispatch.testing.DatabaseSource;
 import java.nio.file.Path;
 import java.time.Instant;

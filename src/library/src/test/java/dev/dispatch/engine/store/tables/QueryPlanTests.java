@@ -3,11 +3,11 @@ package dev.dispatch.engine.store.tables;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import java.io.IOException;

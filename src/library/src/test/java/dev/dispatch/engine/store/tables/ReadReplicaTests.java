@@ -6,16 +6,16 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.store.outbox.table.OutboxRows;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.ItemApplication;
 import dev.dispatch.fixtures.ItemApplication.Item;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.Pgpool;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;

@@ -9,19 +9,19 @@ import static dev.dispatch.fixtures.TestDatabase.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.tables.FencedTable.Committed;
 import dev.dispatch.engine.store.tables.FencedTable.Outcome;
 import dev.dispatch.engine.store.tables.FencedTable.Rejected;
 import dev.dispatch.engine.store.tables.FencedTable.StaleMark;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.Slow;
@@ -187,7 +187,7 @@ class RejectedRowTests {
         assertThat(site.commands).hasSizeBetween(5, 20);
         assertThat(site.take("Eve")).hasSize(1);
 
-        site.roster.saveLog().retryRejected(site.roster);
+        site.roster.retryRejected();
         site.runFor(3_000);
         assertThat(site.take("Bob")).hasSize(OutboxRelay.PAGE + 2);
     }

@@ -8,10 +8,10 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verifyNoInteractions;
 
 import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.fixtures.TenantRouter;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.sql.Database;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.Slow;
 import java.nio.file.Path;

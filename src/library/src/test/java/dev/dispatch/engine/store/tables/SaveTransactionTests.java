@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.model.roster.OutboxReceipt;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
@@ -18,8 +20,6 @@ import dev.dispatch.engine.store.tables.FencedTable.Outcome;
 import dev.dispatch.engine.store.tables.FencedTable.StaleEpoch;
 import dev.dispatch.engine.store.tables.FencedTable.StaleMark;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.testing.DatabaseSource;
 import java.nio.file.Path;
 import java.sql.Connection;

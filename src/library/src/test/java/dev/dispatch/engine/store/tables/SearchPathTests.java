@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.sql.TableNames;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.sql.TableNames;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;

@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.sql.pool.ConnectionPool;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.sql.pool.ApplicationDatabase;
-import dev.dispatch.grid.sql.pool.ConnectionPool;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PostgresqlServer;

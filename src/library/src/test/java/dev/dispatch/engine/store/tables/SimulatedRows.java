@@ -1,5 +1,8 @@
 package dev.dispatch.engine.store.tables;
 
+import dev.dispatch.engine.model.roster.OutboxReceipt;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -9,10 +12,6 @@ import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.PendingRow;
-import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.store.StoreTable;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +39,7 @@ public final class SimulatedRows {
         <T> T write(Function<SimulatedRows, T> transaction);
     }
 
-    public final Map<String, StoreTable.Row> workers = new TreeMap<>();
+    public final Map<String, FencedTable.Row> workers = new TreeMap<>();
     public final Map<Long, OutboxRow> outbox = new TreeMap<>();
     public final Map<RosterId, Mark> marks = new TreeMap<>();
     public final Map<UUID, InstanceTable.InstanceRow> instances = new LinkedHashMap<>();
@@ -72,7 +71,7 @@ public final class SimulatedRows {
 
     /** The latest worker of a name, alive or not. */
     public @Nullable WorkerSnapshot worker(String name) {
-        StoreTable.Row row = workers.get(name);
+        FencedTable.Row row = workers.get(name);
         return row == null ? null : row.worker();
     }
 
@@ -118,14 +117,14 @@ public final class SimulatedRows {
     List<WorkerSnapshot> workersOf(RosterId roster) {
         return workers.values().stream()
                 .filter(row -> row.roster().equals(roster))
-                .map(StoreTable.Row::worker)
+                .map(FencedTable.Row::worker)
                 .toList();
     }
 
     private void put(RosterId roster, WorkerSnapshot worker, long endedAt) {
         workers.put(
                 worker.name(),
-                new StoreTable.Row(
+                new FencedTable.Row(
                         roster,
                         new WorkerSnapshot(
                                 worker.name(),

@@ -1,18 +1,18 @@
 package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.OutboxReceipt;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.dialect.Dialects;
+import dev.dispatch.engine.sql.session.WaitListener;
 import dev.dispatch.engine.store.outbox.OutboxPage;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.outbox.WorkerBackoff;
-import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.dialect.Dialects;
-import dev.dispatch.grid.sql.session.WaitListener;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;

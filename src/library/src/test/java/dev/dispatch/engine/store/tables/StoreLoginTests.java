@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.sql.pool.ConnectionPool;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.pool.ConnectionPool;
+import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import java.io.IOException;

@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.roster.WorkerSnapshot.Cause;
 import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.fixtures.TestDatabase;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.roster.Tombstone.Cause;
-import dev.dispatch.grid.roster.WorkerSnapshot;
-import dev.dispatch.grid.sql.pool.ApplicationDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -110,10 +110,10 @@ class WorkerTableTests {
                 failure,
                 null,
                 0,
-                Roster.NEVER,
+                WorkerSnapshot.NEVER,
                 0,
                 null);
-        long next = failure == null ? Roster.NEVER : NOW + 7;
+        long next = failure == null ? WorkerSnapshot.NEVER : NOW + 7;
         return new WorkerSnapshot(name, task, NOW, 3, next, endedAt, endedAt == 0 ? null : Cause.TERMINATED);
     }
 
@@ -121,12 +121,12 @@ class WorkerTableTests {
         Checkpoints.save(table, Map.of(SITES, List.of(workers)));
     }
 
-    private Roster load(RosterId roster) {
+    private WorkerRoster load(RosterId roster) {
         return Objects.requireNonNull(load(Set.of(roster)).get(roster));
     }
 
-    private Map<RosterId, Roster> load(Set<RosterId> rosters) {
-        Map<RosterId, Roster> loaded = new HashMap<>();
+    private Map<RosterId, WorkerRoster> load(Set<RosterId> rosters) {
+        Map<RosterId, WorkerRoster> loaded = new HashMap<>();
         Map<RosterId, WorkerRoster> empty =
                 rosters.stream().collect(Collectors.toMap(id -> id, id -> WorkerRoster.stored(Mark.NONE, 1)));
         table.fill(
@@ -147,7 +147,7 @@ class WorkerTableTests {
         WorkerEntry.Failure failure = new WorkerEntry.Failure(2, NOW - 9, NOW - 8, NOW - 7, "Timeout \"äöü\" 🦸", 0);
         save(worker("Idle", 1, "{}", null, 0), worker("Failing", 1, "[1]", failure, 0));
 
-        Roster loaded = load(SITES);
+        WorkerRoster loaded = load(SITES);
         assertThat(loaded.size()).isEqualTo(2);
         assertThat(loaded.find("Idle")).usingRecursiveComparison().isEqualTo(worker("Idle", 1, "{}", null, 0));
         assertThat(loaded.find("Failing"))
@@ -181,7 +181,13 @@ class WorkerTableTests {
     private static WorkerSnapshot variant(String name, String state, int bits) {
         WorkerSnapshot worker = worker(name, bits & 1, state, null, (bits & 2) == 0 ? 0 : NOW + state.length());
         return new WorkerSnapshot(
-                name, worker.state(), NOW + (bits & 4), bits & 8, Roster.NEVER, worker.endedAt(), worker.cause());
+                name,
+                worker.state(),
+                NOW + (bits & 4),
+                bits & 8,
+                WorkerSnapshot.NEVER,
+                worker.endedAt(),
+                worker.cause());
     }
 
     @Test
@@ -321,8 +327,8 @@ class WorkerTableTests {
     void onlyRecentEndsAreLoaded() {
         save(worker("Old", 1, "1", null, NOW - 4_000_000), worker("Recent", 1, "1", null, NOW - 1));
 
-        assertThat(load(SITES).lookUp("Old").tombstone()).isNull();
-        assertThat(load(SITES).lookUp("Recent").tombstone()).isNotNull();
+        assertThat(load(SITES).lastEndedEnlistment("Old")).isEqualTo(Long.MIN_VALUE);
+        assertThat(load(SITES).lastEndedEnlistment("Recent")).isNotEqualTo(Long.MIN_VALUE);
     }
 
     @Test
@@ -427,7 +433,7 @@ class WorkerTableTests {
         assertThat(listed("", NOW - DAY, 0, 2)).containsExactly("d", "b");
         assertThat(listed("", NOW - DAY, 1, 2)).containsExactly("a", "c");
         assertThat(reader().listEnded("sites", "", NOW - DAY, Integer.MAX_VALUE, 2))
-                .isEqualTo(new Roster.Slice(4, 0, List.of()));
+                .isEqualTo(new Slice(4, 0, List.of()));
         assertThat(reader().findEnded("sites", 5, "c", NOW - DAY)).contains(ended("c", NOW - DAY));
         assertThat(List.of("Old", "Ada", "C", "\0"))
                 .allMatch(
@@ -467,10 +473,10 @@ class WorkerTableTests {
                 failure,
                 null,
                 0,
-                Roster.NEVER,
+                WorkerSnapshot.NEVER,
                 0,
                 history);
-        return new WorkerSnapshot(name, entry, NOW, 3, Roster.NEVER, endedAt, how);
+        return new WorkerSnapshot(name, entry, NOW, 3, WorkerSnapshot.NEVER, endedAt, how);
     }
 
     @Test

@@ -7,6 +7,8 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.WallClock;
 import dev.dispatch.engine.model.value.ManualRuns;
 import dev.dispatch.engine.model.value.TurnHolds;
@@ -14,8 +16,6 @@ import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
 import dev.dispatch.engine.testkit.ManualRoster;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.grid.roster.Roster;
-import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.TestWorkers;
@@ -291,7 +291,7 @@ class ScheduleReviewTests {
 
     /** As a store of V1 holds it. */
     private void restore(String name, String state, long lastDueAt, Instant next) {
-        restore(name, state, lastDueAt, new Deadline(next.toEpochMilli(), Deadline.UNKNOWN, Roster.NEVER));
+        restore(name, state, lastDueAt, new Deadline(next.toEpochMilli(), Deadline.UNKNOWN, WorkerSnapshot.NEVER));
     }
 
     private void restore(String name, String state, long lastDueAt, Deadline next) {
@@ -310,7 +310,7 @@ class ScheduleReviewTests {
                 next.plannedAt(),
                 0,
                 null);
-        ((Roster) field(field(workers, "rosters"), "roster"))
+        ((WorkerRoster) field(field(workers, "rosters"), "roster"))
                 .restore(new WorkerSnapshot(name, task, 1, 0, next.at(), 0, null));
     }
 
@@ -345,7 +345,11 @@ class ScheduleReviewTests {
     @Test
     void upgradeWakesNoWorkerWhoseTimeIsBeforeItsLastTurn() {
         Instant earlier = START.minus(ofHours(1));
-        restore("Ada", "0", START.toEpochMilli(), Deadline.planned(Roster.NEVER, earlier.toEpochMilli() << 3 | 3));
+        restore(
+                "Ada",
+                "0",
+                START.toEpochMilli(),
+                Deadline.planned(WorkerSnapshot.NEVER, earlier.toEpochMilli() << 3 | 3));
 
         deploy(Schedule.at(earlier));
         workers.pass(ofDays(1));
@@ -384,8 +388,8 @@ class ScheduleReviewTests {
     @Test
     void turnThatAReleasedVersionHasTakenAtATruncatedTimeIsNotRepeated() {
         long millis = START.toEpochMilli();
-        restore("Ada", "0", millis, Deadline.planned(Roster.NEVER, millis << 3 | 3));
-        restore("Older", "0", millis, Deadline.planned(Roster.NEVER, Deadline.UNKNOWN));
+        restore("Ada", "0", millis, Deadline.planned(WorkerSnapshot.NEVER, millis << 3 | 3));
+        restore("Older", "0", millis, Deadline.planned(WorkerSnapshot.NEVER, Deadline.UNKNOWN));
 
         deploy(Schedule.at(START.plusNanos(200_000)));
         workers.put("Ada", 7);

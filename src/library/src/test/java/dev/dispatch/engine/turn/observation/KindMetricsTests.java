@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.turn.observation.KindMetrics.SharedScan;
-import dev.dispatch.grid.metrics.Meters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

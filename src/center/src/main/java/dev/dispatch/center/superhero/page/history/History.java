@@ -5,8 +5,8 @@ import com.hazelcast.map.IMap;
 import dev.dispatch.center.cluster.BackgroundQuery;
 import dev.dispatch.center.cluster.CenterReport;
 import dev.dispatch.center.cluster.LocalCenter;
-import dev.dispatch.grid.metrics.TaskFailures;
-import dev.dispatch.grid.registry.Rosters;
+import dev.dispatch.center.cluster.TaskFailures;
+import dev.dispatch.center.superhero.HeroCounter;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -18,7 +18,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
@@ -28,7 +27,6 @@ import org.springframework.stereotype.Component;
  * the total of all heroes.
  */
 @Component
-@DependsOn("centers") // after a city is claimed, there is a data member to hold the map
 public class History {
     static final String MAP = "history";
     static final String TOTALS_MAP = "history-totals";
@@ -119,8 +117,7 @@ public class History {
     @EventListener
     synchronized void on(CenterReport report) {
         lateMillis = Math.max(lateMillis, report.lateMillis());
-        if (first == null
-                || report.at().isBefore(first.at())) { // the clock goes back when a center joins another cluster
+        if (first == null || report.at().isBefore(first.at())) { // the clock can go back
             first = report;
             // The charts add up the rates of all centers, so a center that joins must average over the whole window
             averagedSince = windowOf(report) * Sample.WINDOW_MILLIS;
@@ -166,10 +163,12 @@ public class History {
 
     /** Adds or replaces an entry without blocking. Best effort: a failed write is not retried. */
     private static <K, V> void write(IMap<K, V> map, K key, V value) {
-        Rosters.guarded(() -> map.setAsync(key, value)).whenComplete((done, failure) -> {
-            if (failure != null) {
-                log.debug("Could not write {} of {}; it may be lost", key, map.getName(), failure);
-            }
-        });
+        var unused = CompletableFuture.completedFuture(key)
+                .thenCompose(same -> map.setAsync(key, value))
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        log.debug("Could not write {} of {}; it may be lost", key, map.getName(), failure);
+                    }
+                });
     }
 }

@@ -2,6 +2,7 @@ package dev.dispatch.center.superhero.page.history;
 
 import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.cluster.Centers;
+import dev.dispatch.center.superhero.HeroCount;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.NavigableMap;
@@ -21,9 +22,9 @@ public class Readings {
     private final InstantSource clock;
     private final NavigableMap<Long, Reading> bySecond = new TreeMap<>();
 
-    Readings(Centers centers, InstantSource clusterClock) {
+    Readings(Centers centers, InstantSource clock) {
         this.centers = centers;
-        this.clock = clusterClock;
+        this.clock = clock;
     }
 
     /** Takes a reading, and returns all that are kept, oldest first. */
@@ -34,11 +35,11 @@ public class Readings {
                     Center center = place.center();
                     return place.vacant()
                             ? new Sample(center.city(), timeline.window() + 1, 0, 0, Double.NaN, Double.NaN)
-                            : timeline.current(center, count.byCenter().getOrDefault(center.id(), 0L));
+                            : timeline.current(center, count.at(center.city()));
                 })
                 .toList();
         bySecond.put(now, new Reading(now, count.total(), falls.lastMinute(), samples));
-        // The clock goes back when a center joins another cluster
+        // The clock can go back
         bySecond.keySet().removeIf(second -> second > now || second <= now - KEPT_SECONDS);
         return List.copyOf(bySecond.values());
     }

@@ -1,10 +1,10 @@
 package dev.dispatch.center.superhero.page.live;
 
+import dev.dispatch.center.cluster.TaskFailures;
 import dev.dispatch.center.feed.ChangeAnnouncer;
 import dev.dispatch.center.feed.FeedEvent;
 import dev.dispatch.center.superhero.page.Section;
 import dev.dispatch.center.superhero.page.Sections;
-import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.worker.WorkersUnavailableException;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;

@@ -2,76 +2,114 @@ package dev.dispatch.center.superhero.page.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
-import dev.dispatch.center.cluster.Center;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.IMap;
 import dev.dispatch.center.cluster.CenterReport;
-import dev.dispatch.center.superhero.patrol.SharedClusterTest;
-import dev.dispatch.center.superhero.patrol.TestCenter;
-import dev.dispatch.grid.metrics.TaskFailures;
+import dev.dispatch.center.cluster.LocalCenter;
+import dev.dispatch.center.cluster.TaskFailures;
+import dev.dispatch.center.superhero.HeroCounter;
+import dev.dispatch.center.superhero.registry.Batches;
+import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.Slow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
 
+/** Each test has a history of its own, on maps of the shared center, and with a clock that the test moves. */
+@CenterTest
 @Slow
-class HistoryTests extends SharedClusterTest {
+class HistoryTests {
     private static final Duration WINDOW = Duration.ofMillis(Sample.WINDOW_MILLIS);
 
-    @Test
-    void samplesOutliveTheirCenterForFifteenMinutes() {
-        gotham.registry().enlist(300);
-        cluster.patrol(Duration.ofMillis(500));
-        sampleWindows(4);
-        History history = gotham.bean(History.class);
-        await().untilAsserted(() ->
-                assertThat(history.latest().samples()).containsOnlyKeys("Capitol", "Gotham", "Metropolis"));
-        List<Sample> written = Objects.requireNonNull(history.latest().samples().get("Capitol"));
-        assertThat(written).isNotEmpty();
-        assertThat(written.get(written.size() - 1).heroes()).isPositive();
-        cluster.awaitSafe();
+    private final AtomicLong now = new AtomicLong(1_000_000);
+    private final IMap<String, Sample> samples;
+    private final History history;
 
-        cluster.center("Capitol").crash();
-        cluster.awaitSafe();
-        cluster.pass(WINDOW);
-
-        await().untilAsserted(() ->
-                assertThat(history.latest().samples().get("Capitol")).containsAll(written));
-        cluster.pass(WINDOW.multipliedBy(Sample.WINDOWS));
-        await().untilAsserted(() -> assertThat(history.latest().samples()).isEmpty());
+    HistoryTests(HazelcastInstance center, HeroCounter counter, LocalCenter gotham, TaskFailures failures) {
+        samples = mock(delegatesTo(center.getMap("samples-" + UUID.randomUUID())));
+        IMap<Long, Long> totals = center.getMap("totals-" + UUID.randomUUID());
+        HazelcastInstance hazelcast = mock();
+        when(hazelcast.<String, Sample>getMap(History.MAP)).thenReturn(samples);
+        when(hazelcast.<Long, Long>getMap(History.TOTALS_MAP)).thenReturn(totals);
+        history = new History(hazelcast, counter, gotham, () -> Instant.ofEpochMilli(now.get()), failures);
     }
 
     @Test
-    void totalHoldsWhenAWindowEndsBetweenACrashAndTheTakeover() {
-        gotham.registry().enlist(300);
-        cluster.patrol(Duration.ofMillis(500));
-        sampleWindows(1);
-        cluster.awaitSafe();
+    void samplesOutliveTheirCenterForFifteenMinutes() {
+        Sample last = new Sample("Capitol", Sample.windowAt(now.get()), 100, 25, 0, 0);
+        history.add(last);
 
-        // No beat follows, so the survivors still report their old shares
-        cluster.center("Capitol").crash();
-        cluster.awaitSafe();
-        long window = Sample.windowAt(cluster.now());
-        sampleWindows(1);
-        cluster.pass(WINDOW);
+        pass(WINDOW.multipliedBy(Sample.WINDOWS + 1));
+        await().untilAsserted(() ->
+                assertThat(history.latest().samples().get("Capitol")).containsExactly(last));
 
-        History history = gotham.bean(History.class);
-        await().untilAsserted(() -> assertThat(history.latest().heroes()).containsEntry(window, 300L));
-        assertThat(gotham.centers().all().stream().mapToLong(Center::heroes).sum())
-                .isLessThan(300);
-        assertThat(gotham.bean(HeroCounter.class).latest().total()).isEqualTo(300);
+        pass(WINDOW);
+        await().untilAsserted(() -> assertThat(history.latest().samples()).isEmpty());
+    }
+
+    /** Between a crash and the takeover, the reports of the survivors do not add up to all heroes. */
+    @Test
+    void totalIsCountedAndNotTakenFromTheReports(@Autowired Batches batches) {
+        batches.enlist(300);
+        long window = Sample.windowAt(now.get());
+
+        history.on(report(now.get(), 100, 0, 0, 0));
+        history.on(report(now.get() + Sample.WINDOW_MILLIS, 100, 25, 0, 0));
+        pass(WINDOW.multipliedBy(2));
+
+        await().untilAsserted(() -> {
+            pass(WINDOW); // a complete timeline is cached until the next window
+            assertThat(history.latest().heroes()).containsEntry(window, 300L);
+        });
+    }
+
+    @Test
+    void readsUseCacheWhenCenterDoesNotAnswer() {
+        history.add(new Sample("Gotham", Sample.windowAt(now.get()), 100, 25, 0, 0));
+        pass(WINDOW.multipliedBy(2));
+        await().untilAsserted(() -> assertThat(history.latest().samples()).hasSize(1));
+        CompletableFuture<List<Sample>> answer = new CompletableFuture<>();
+        CountDownLatch asked = new CountDownLatch(1);
+        doAnswer(call -> {
+                    asked.countDown();
+                    return answer.join();
+                })
+                .when(samples)
+                .values();
+        pass(WINDOW);
+        await().until(() -> !history.latest().samples().isEmpty() && asked.getCount() == 0);
+        Timeline known = history.latest();
+
+        long start = System.nanoTime();
+        for (int window = 0; window < 2 * Sample.WINDOWS; window++) {
+            pass(WINDOW);
+            assertThat(history.latest()).isEqualTo(known);
+        }
+
+        // 90 s, if each call waited as long as the first
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(PatientWaits.LIMIT);
+        answer.complete(List.of());
     }
 
     @Test
     void sampleOfASlowCenterShowsBeforeTheNextWindow() {
-        History history = gotham.bean(History.class);
-        long window = Sample.windowAt(cluster.now());
+        long window = Sample.windowAt(now.get());
         history.addTotal(window, 40);
         history.add(new Sample("Slow", window, Double.NaN, 1, 0, 0));
-        cluster.pass(Duration.ofMillis((window + 1) * Sample.WINDOW_MILLIS + 5_000 - cluster.now()));
+        pass(Duration.ofMillis((window + 1) * Sample.WINDOW_MILLIS + 5_000 - now.get()));
         await().untilAsserted(() -> assertThat(history.latest().samples()).containsKey("Slow"));
 
         Sample finished = new Sample("Slow", window, 40, 10, 0, 0);
@@ -82,47 +120,27 @@ class HistoryTests extends SharedClusterTest {
     }
 
     @Test
-    void readsUseCacheWhenCenterDoesNotAnswer() {
-        sampleWindows(3);
-        History history = gotham.bean(History.class);
-        await().untilAsserted(() -> assertThat(history.latest().samples()).hasSize(3));
-        Timeline known = history.latest();
-
-        cluster.cut(gotham);
-        long start = System.nanoTime();
-        for (int window = 0; window < 2 * Sample.WINDOWS; window++) {
-            cluster.pass(WINDOW);
-            assertThat(history.latest()).isEqualTo(known);
-        }
-
-        // 90 s, if each call waited as long as the first
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(PatientWaits.LIMIT);
-    }
-
-    @Test
     void sampleHasRatesOfItsWindow() {
-        History history = newHistory();
-        long start = (Sample.windowAt(cluster.now()) + 1) * Sample.WINDOW_MILLIS;
+        long start = (Sample.windowAt(now.get()) + 1) * Sample.WINDOW_MILLIS;
 
         history.on(report(start, 10, 100, 0, 999));
         history.on(report(start + 2_000, 30, 200, 1, 7));
         history.on(report(start + Sample.WINDOW_MILLIS, 20, 300, 2, 50));
         history.on(report(start + 2 * Sample.WINDOW_MILLIS, 20, 300, 2, 60));
-        cluster.pass(Duration.ofSeconds(40));
+        pass(Duration.ofSeconds(40));
 
         await().untilAsserted(() -> assertThat(history.latest().samples().get("Gotham"))
                 .containsExactly(
                         new Sample("Gotham", Sample.windowAt(start), 20, 20, 0.2, 999),
                         new Sample("Gotham", Sample.windowAt(start) + 1, 20, 0, 0, 60)));
 
-        cluster.pass(Duration.ofMinutes(-1)); // the clock is set back
+        pass(Duration.ofMinutes(-1)); // the clock is set back
         await().untilAsserted(() -> assertThat(history.latest().samples()).isEmpty());
     }
 
     @Test
     void ratesHoldWhenACenterJoinsReportsLateAndEnds() {
-        History history = newHistory();
-        long window = Sample.windowAt(cluster.now()) + 1;
+        long window = Sample.windowAt(now.get()) + 1;
         long start = window * Sample.WINDOW_MILLIS;
 
         history.on(report(start + 8_000, 40, 0, 0, 0));
@@ -131,9 +149,9 @@ class HistoryTests extends SharedClusterTest {
         history.on(report(start + 30_000, 40, 220, 0, 0));
         history.on(report(start + 37_000, 39, 290, 1, 5));
         // The writes are asynchronous, and the first read is cached
-        await().until(() -> LongStream.range(window, window + 4)
-                .allMatch(each -> gotham.hazelcast().getMap(History.MAP).containsKey("Gotham " + each)));
-        cluster.pass(Duration.ofSeconds(60));
+        await().until(() ->
+                LongStream.range(window, window + 4).allMatch(each -> samples.containsKey("Gotham " + each)));
+        pass(Duration.ofSeconds(60));
 
         await().untilAsserted(() -> assertThat(history.latest().samples().get("Gotham"))
                 .containsExactly(
@@ -145,10 +163,9 @@ class HistoryTests extends SharedClusterTest {
 
     @Test
     void fallsAddUpExactlyAndIncludeTheUnfinishedWindow() {
-        History history = newHistory();
-        long window = Sample.windowAt(cluster.now()) + 1;
+        long window = Sample.windowAt(now.get()) + 1;
         long start = window * Sample.WINDOW_MILLIS;
-        cluster.pass(Duration.ofMillis(start + 22_000 - cluster.now()));
+        pass(Duration.ofMillis(start + 22_000 - now.get()));
 
         history.add(new Sample("Lost", window, Double.NaN, 1, 0.7, 0));
         history.on(report(start, 900, 0, 0, 0));
@@ -157,25 +174,12 @@ class HistoryTests extends SharedClusterTest {
         history.on(report(start + 21_000, 497, 2_100, 403, 0));
 
         await().untilAsserted(() -> assertThat(history.falls().join().count()).isEqualTo(410));
-        cluster.pass(WINDOW.multipliedBy(Sample.WINDOWS));
+        pass(WINDOW.multipliedBy(Sample.WINDOWS));
         await().untilAsserted(() -> assertThat(history.falls().join().count()).isEqualTo(3));
     }
 
-    private History newHistory() {
-        return new History(
-                gotham.hazelcast(),
-                gotham.bean(HeroCounter.class),
-                gotham.centers().self(),
-                cluster.clock(),
-                gotham.bean(TaskFailures.class));
-    }
-
-    private void sampleWindows(int windows) {
-        for (int window = 0; window < windows; window++) {
-            cluster.centers().forEach(TestCenter::report);
-            cluster.pass(WINDOW);
-        }
-        cluster.centers().forEach(TestCenter::report);
+    private void pass(Duration time) {
+        now.addAndGet(time.toMillis());
     }
 
     private static CenterReport report(long at, long heroes, long turns, long fallen, long lateMillis) {

@@ -5,10 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.superhero.page.live.TestStompClient.Pushes;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
-import dev.dispatch.center.superhero.registry.PlannedTerminations;
+import dev.dispatch.center.superhero.registry.Selection;
+import dev.dispatch.center.superhero.registry.Terminations;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.grid.roster.WorkerName;
-import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
 import java.util.List;
@@ -33,14 +32,14 @@ class AccessibilityBrowserTests {
             "Barrier " + "\ud83e\uddb8".repeat(50));
 
     private final HeroRegistry registry;
-    private final PlannedTerminations terminations;
+    private final Terminations terminations;
 
     @AutoClose
     private final Browser browser;
 
     private final int port;
 
-    AccessibilityBrowserTests(@LocalServerPort int port, HeroRegistry registry, PlannedTerminations terminations) {
+    AccessibilityBrowserTests(@LocalServerPort int port, HeroRegistry registry, Terminations terminations) {
         this.registry = registry;
         this.terminations = terminations;
         this.port = port;
@@ -49,17 +48,15 @@ class AccessibilityBrowserTests {
 
     @BeforeEach
     void enlist() {
-        LONG_NAMES.forEach(name -> registry.enlist(new WorkerName(name)));
+        LONG_NAMES.forEach(name -> registry.enlist(name));
     }
 
     @Test
     void axeFindsNoSeriousProblem() {
         // a held table with a planned termination and a hero that is gone
-        registry.enlist(new WorkerName("Barrier"));
+        registry.enlist("Barrier");
         browser.show("/?search=barrier").pointAt("#heroes tbody th");
-        var plan = terminations
-                .plan(WorkerSelection.named(LONG_NAMES.subList(0, 1)))
-                .orElseThrow();
+        var plan = terminations.plan(Selection.named(LONG_NAMES.subList(0, 1))).orElseThrow();
         browser.awaitText("#heroes tr.ending .fate", "Terminating in");
         registry.terminate("Barrier");
         browser.awaitText("#heroes tr.gone .fate", "no longer listed");
@@ -226,7 +223,7 @@ class AccessibilityBrowserTests {
                   })));
                 }), { once: true });
                 """);
-        registry.enlist(new WorkerName("Barrier"));
+        registry.enlist("Barrier");
         await().untilAsserted(
                         () -> assertThat(browser.run("return document.title")).isEqualTo("Focus: new-name"));
     }
@@ -239,7 +236,7 @@ class AccessibilityBrowserTests {
         try (TestStompClient client = new TestStompClient(port)) {
             Pushes seen = client.subscribe("/topic/heroes?search=paused");
             seen.next();
-            registry.enlist(new WorkerName("Paused"));
+            registry.enlist("Paused");
             assertThat(seen.next()).contains("/heroes/Paused");
         }
         assertThat(browser.shows("#heroes tbody tr")).isFalse();

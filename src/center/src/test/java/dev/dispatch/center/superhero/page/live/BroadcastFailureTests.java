@@ -2,9 +2,9 @@ package dev.dispatch.center.superhero.page.live;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.center.cluster.TaskFailures;
 import dev.dispatch.center.superhero.page.Sections;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.grid.metrics.TaskFailures;
 import dev.dispatch.testing.Slow;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Meter;

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
 import java.time.Duration;
@@ -100,7 +99,7 @@ class LivePageBrowserTests {
     @Test
     void onALaptopTheLatestEventsAreOnTheFirstScreen() {
         browser.resize(1400, 900);
-        registry.enlist(new WorkerName("Newcomer"));
+        registry.enlist("Newcomer");
         browser.show("/").find("#events li");
 
         Object bottom =
@@ -132,7 +131,7 @@ class LivePageBrowserTests {
 
     @Test
     void figuresOfAHeroFillWholeRows() {
-        registry.enlist(new WorkerName("Detailed"));
+        registry.enlist("Detailed");
         Map.of(390, 5L, 800, 2L, 1400, 1L).forEach((width, rows) -> {
             browser.resize(width, 900);
 
@@ -169,7 +168,7 @@ class LivePageBrowserTests {
     @Test
     void onAPhoneHeroesShowBelowThreeCards() {
         browser.resize(390, 844);
-        registry.enlist(new WorkerName("Thumbelina"));
+        registry.enlist("Thumbelina");
 
         Object bottomOfFirstHero = browser.show("/").run("""
                 const card = document.querySelector(".centers .card");
@@ -232,14 +231,14 @@ class LivePageBrowserTests {
     @Test
     void changesByOthersAppearAndKeepWhatTheUserIsDoing() {
         browser.show("/?search=Elsewhere");
-        registry.enlist(new WorkerName("Elsewhere B"));
+        registry.enlist("Elsewhere B");
         browser.awaitText("#heroes tbody th", "Elsewhere B");
         browser.click("#heroes tbody input");
         browser.click("#centers [id^=shutdown-button]");
         browser.awaitText("#centers [role=dialog]", "This is the last center.");
         browser.find("#centers input[name=city]").sendKeys("Gothan");
 
-        registry.enlist(new WorkerName("Elsewhere A"));
+        registry.enlist("Elsewhere A");
         browser.awaitText("#heroes tbody tr:first-child th", "Elsewhere A");
         browser.awaitText("#centers li p", "2 superheroes");
 
@@ -267,11 +266,11 @@ class LivePageBrowserTests {
 
     @Test
     void rowsStayInPlaceUnderThePointerUntilItLeavesOrRests() {
-        registry.enlist(new WorkerName("Held B"));
-        registry.enlist(new WorkerName("Held C"));
+        registry.enlist("Held B");
+        registry.enlist("Held C");
         browser.show("/?search=Held").pointAt("#heroes tbody tr:first-child th");
 
-        registry.enlist(new WorkerName("Held A"));
+        registry.enlist("Held A");
         browser.awaitText("#held", "Updates on hold while you point at a row or select text");
         assertThat(browser.find("#heroes tbody tr:first-child th").getText()).isEqualTo("Held B");
         // again, because a pointer that rests for 15 s counts as gone, and the rows may have shifted
@@ -293,13 +292,13 @@ class LivePageBrowserTests {
     }
 
     /**
-     * A page that arrives late takes the cluster's clock to be behind by its latency, here a minute. A sleep moves the
-     * wall clock ahead of the cluster's, here by eight hours. Which seconds the page shows depends on when pushes
-     * arrive, so the test demands no particular one.
+     * A page that arrives late takes the center's clock to be behind by its latency, here a minute. The browser's own
+     * clock jumps ahead, here by eight hours. Which seconds the page shows depends on when pushes arrive, so the test
+     * demands no particular one.
      */
     @Test
-    void nextTurnIsCountedDownWithinTheIntervalOnASlowNetworkAndAfterASleep() {
-        registry.enlist(new WorkerName("Distant"));
+    void nextTurnIsCountedDownWithinTheIntervalOnASlowNetworkAndWithAWrongClock() {
+        registry.enlist("Distant");
         browser.show("/?search=Distant").run("""
                 const { now } = Date;
                 Date.now = () => now() + 8 * 3_600_000;
@@ -317,8 +316,8 @@ class LivePageBrowserTests {
 
     @Test
     void curlCommandsFollowTheInputs() {
-        registry.enlist(new WorkerName("Curled A"));
-        registry.enlist(new WorkerName("Curled B's"));
+        registry.enlist("Curled A");
+        registry.enlist("Curled B's");
         browser.show("/?search=Curled");
 
         browser.find("#new-name").sendKeys("O'Neil");

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.superhero.page.live.TestStompClient.Pushes;
+import dev.dispatch.center.superhero.registry.Batches;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
-import dev.dispatch.center.superhero.registry.PlannedTerminations;
+import dev.dispatch.center.superhero.registry.Terminations;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Slow;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
@@ -49,7 +49,7 @@ class PushTests {
 
     @Test
     void newSubscriptionGetsTheWholeSectionWithoutTokens() throws InterruptedException {
-        registry.enlist(new WorkerName("<img src=x onerror=alert(1)></template>"));
+        registry.enlist("<img src=x onerror=alert(1)></template>");
 
         assertThat(client.subscribe("/topic/centers").nextUpdate())
                 .startsWith("<turbo-stream action=\"replace\" method=\"morph\" target=\"centers\"><template><section")
@@ -66,10 +66,10 @@ class PushTests {
     }
 
     @Test
-    void changesArePushedInParts(@Autowired PlannedTerminations terminations) throws InterruptedException {
+    void changesArePushedInParts(@Autowired Terminations terminations) throws InterruptedException {
         // An earlier test may have undone a termination, whose expiry would cause an extra push
         await().until(() -> terminations.recentlyUndone().isEmpty());
-        registry.enlist(new WorkerName("Row & One"));
+        registry.enlist("Row & One");
         Pushes heroes = client.subscribe("/topic/heroes?search=row%20%26");
         Pushes hero = client.subscribe("/topic/hero?name=Row%20%26%20One");
         Pushes centers = client.subscribe("/topic/centers");
@@ -94,8 +94,8 @@ class PushTests {
     }
 
     @Test
-    void cardsAndTheirTotalAreOneCountAndTheTableHasNoOther() throws InterruptedException {
-        registry.enlist(7);
+    void cardsAndTheirTotalAreOneCountAndTheTableHasNoOther(@Autowired Batches batches) throws InterruptedException {
+        batches.enlist(7);
 
         // The first push, which does not wait for the next report of the center
         assertThat(client.subscribe("/topic/centers").nextUpdate())
@@ -106,7 +106,7 @@ class PushTests {
     @Test
     void pushedPartsProduceTheWholeSection() throws InterruptedException {
         for (int i = 0; i < 6; i++) {
-            registry.enlist(new WorkerName("Part " + i));
+            registry.enlist("Part " + i);
         }
         Pushes parts = client.subscribe("/topic/heroes?search=part");
         AtomicReference<String> screen =
@@ -128,7 +128,7 @@ class PushTests {
                 .toList();
 
         for (int round = 1; round <= 5; round++) {
-            registry.enlist(new WorkerName("Crowded " + round));
+            registry.enlist("Crowded " + round);
             String caption = "<span>" + round + "</span>";
             await().until(() ->
                     all.stream().allMatch(pushes -> lastCaption(pushes).contains(caption)));
@@ -153,14 +153,14 @@ class PushTests {
         two.nextUpdate();
         double before = pushes();
 
-        registry.enlist(new WorkerName("shared"));
+        registry.enlist("shared");
         assertThat(one.nextUpdate()).contains("/heroes/shared").isEqualTo(two.nextUpdate());
         assertThat(pushes()).isEqualTo(before + 1);
 
         // for more than one refresh
-        registry.enlist(new WorkerName("shared, too"));
+        registry.enlist("shared, too");
         one.nextUpdate();
-        registry.enlist(new WorkerName("shared again"));
+        registry.enlist("shared again");
         one.nextUpdate();
         assertThat(still.received()).isEmpty();
     }

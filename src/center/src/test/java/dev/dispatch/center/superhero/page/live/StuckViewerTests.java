@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.superhero.page.live.TestStompClient.Pushes;
+import dev.dispatch.center.superhero.registry.Batches;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Slow;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
 @CenterTest
@@ -31,8 +32,9 @@ record StuckViewerTests(@LocalServerPort int port, HeroRegistry registry, MeterR
     private static final Duration LONGEST_GAP = Duration.ofSeconds(8);
 
     @Test
-    void viewersThatNeverReadAreDisconnectedAndDoNotDelayOthers() throws IOException, InterruptedException {
-        registry.enlist(HEROES);
+    void viewersThatNeverReadAreDisconnectedAndDoNotDelayOthers(@Autowired Batches batches)
+            throws IOException, InterruptedException {
+        batches.enlist(HEROES);
         await().until(() -> viewers() == 0);
         List<StuckStompClient> stuck = new ArrayList<>();
         try (TestStompClient other = new TestStompClient(port)) {
@@ -49,7 +51,7 @@ record StuckViewerTests(@LocalServerPort int port, HeroRegistry registry, MeterR
 
             long start = System.nanoTime();
             for (int i = 0; viewers() > 1; i++) {
-                registry.enlist(new WorkerName("marker " + i));
+                registry.enlist("marker " + i);
                 String change = "marker " + i;
                 await().atMost(LONGEST_GAP)
                         .until(() -> heroes.received().stream().anyMatch(push -> push.contains(change)));

@@ -8,7 +8,6 @@ import dev.dispatch.center.superhero.page.history.GeneratedHistory;
 import dev.dispatch.center.superhero.page.history.History;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Slow;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -105,7 +104,7 @@ record TransferSizeTests(@LocalServerPort int port, HeroRegistry registry, Histo
 
     @Test
     void pushOfATurnIsSmallerThanThePage() throws IOException, InterruptedException {
-        registry.enlist(new WorkerName("Feather"));
+        registry.enlist("Feather");
         try (TestStompClient client = new TestStompClient(port)) {
             BlockingQueue<byte[]> pushes = client.subscribeCompressed("/topic/heroes?search=feather");
             int page = next(pushes).length;

@@ -3,10 +3,9 @@ package dev.dispatch.center.superhero.page.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.superhero.registry.HeroRegistry;
-import dev.dispatch.center.superhero.registry.PlannedTerminations;
+import dev.dispatch.center.superhero.registry.Selection;
+import dev.dispatch.center.superhero.registry.Terminations;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.grid.roster.WorkerName;
-import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
 import java.util.List;
@@ -19,7 +18,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 /** The page while another user plans and undoes terminations, in a real browser. */
 @NeedsBrowser
 @CenterTest
-record UndoBrowserTests(@LocalServerPort int port, HeroRegistry registry, PlannedTerminations terminations) {
+record UndoBrowserTests(@LocalServerPort int port, HeroRegistry registry, Terminations terminations) {
     /** Stops the page's clock, so that a resting pointer holds the table for as long as the test takes. */
     private static final String HOLD_FOREVER = "const now = performance.now(); performance.now = () => now;";
 
@@ -28,12 +27,12 @@ record UndoBrowserTests(@LocalServerPort int port, HeroRegistry registry, Planne
 
     @Test
     void rowsUnderThePointerShowTerminationsAndStayInPlace() {
-        registry.enlist(new WorkerName("Held B"));
-        registry.enlist(new WorkerName("Held C"));
+        registry.enlist("Held B");
+        registry.enlist("Held C");
         try (Browser browser = Browser.open(port)) {
             browser.show("/?search=Held").run(HOLD_FOREVER);
             browser.pointAt("#heroes tbody th");
-            registry.enlist(new WorkerName("Held A"));
+            registry.enlist("Held A");
             browser.awaitText("#held", "Updates on hold");
 
             // only rows change, so the center pushes only these rows
@@ -45,7 +44,7 @@ record UndoBrowserTests(@LocalServerPort int port, HeroRegistry registry, Planne
             assertThat(browser.shows("#heroes .fate")).isFalse();
 
             // with a new row, it pushes the whole table
-            registry.enlist(new WorkerName("Held AA"));
+            registry.enlist("Held AA");
             plan("Held B");
             browser.awaitText("#heroes tr:first-child.ending button", "Undo");
             assertThat(browser.run(NAMES)).isEqualTo(List.of("Held B", "Held C"));
@@ -57,7 +56,7 @@ record UndoBrowserTests(@LocalServerPort int port, HeroRegistry registry, Planne
 
     @Test
     void rowWithSelectedTextShowsATerminationAndKeepsTheSelection() {
-        registry.enlist(new WorkerName("Marked"));
+        registry.enlist("Marked");
         try (Browser browser = Browser.open(port)) {
             browser.show("/?search=Marked")
                     .run("getSelection().selectAllChildren(document.querySelector('#heroes tbody th a'))");
@@ -74,13 +73,13 @@ record UndoBrowserTests(@LocalServerPort int port, HeroRegistry registry, Planne
     @ParameterizedTest
     @ValueSource(strings = {"/?search=Spared", "/heroes/Spared"})
     void messageAboutATerminationDisappearsWhenAnotherUserUndoesIt(String page) {
-        registry.enlist(new WorkerName("Spared"));
+        registry.enlist("Spared");
         try (Browser browser = Browser.open(port)) {
             // without the timer that hides the message at the end of the grace period
             browser.show(page).run("""
                     const { setTimeout } = window;
                     window.setTimeout = (run, delay) => (delay === %d ? 0 : setTimeout(run, delay));
-                    """.formatted(PlannedTerminations.GRACE.toMillis()));
+                    """.formatted(Terminations.GRACE.toMillis()));
             browser.click("button[name=hero]");
             browser.awaitText("#message", "Terminating Spared in 5 s.");
 
@@ -94,9 +93,6 @@ record UndoBrowserTests(@LocalServerPort int port, HeroRegistry registry, Planne
     }
 
     private UUID plan(String... names) {
-        return terminations
-                .plan(WorkerSelection.named(List.of(names)))
-                .orElseThrow()
-                .id();
+        return terminations.plan(Selection.named(List.of(names))).orElseThrow().id();
     }
 }

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
 import dev.dispatch.testing.Nightly;
@@ -33,7 +32,7 @@ record UnresponsiveCenterBrowserTests(
 
     @Test
     void pageStaysWhenAFormOrALinkGetsNoResponse() {
-        registry.enlist(new WorkerName("Unreachable"));
+        registry.enlist("Unreachable");
         try (Browser browser = Browser.open(port)) {
             browser.show("/?search=Unreachable").run("window.loadedOnce = true");
             browser.block("*/heroes*");
@@ -64,7 +63,7 @@ record UnresponsiveCenterBrowserTests(
             addCenters(browser, silent.stream().map(ServerSocket::getLocalPort));
             sockets.stop();
             browser.awaitText("#connection", "No center is reachable; retrying");
-            registry.enlist(new WorkerName("Meanwhile 1"));
+            registry.enlist("Meanwhile 1");
             sockets.start();
             browser.awaitLive();
             browser.awaitText("#heroes tbody th", "Meanwhile 1");
@@ -79,7 +78,7 @@ record UnresponsiveCenterBrowserTests(
                     const now = Date.now;
                     Date.now = () => now() + 8000;
                     """);
-            registry.enlist(new WorkerName("Meanwhile 2"));
+            registry.enlist("Meanwhile 2");
             await().until(() -> Long.valueOf(1).equals(browser.run("return window.reconnects")));
             browser.awaitText("#heroes tbody", "Meanwhile 2");
             assertThat(browser.run("return window.replayed")).isEqualTo(0L);

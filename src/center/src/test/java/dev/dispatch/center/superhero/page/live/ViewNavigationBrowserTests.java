@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
 import org.junit.jupiter.api.AutoClose;
@@ -29,7 +28,7 @@ class ViewNavigationBrowserTests {
     @BeforeEach
     void enlist() {
         for (int i = 1; i <= 4; i++) {
-            registry.enlist(new WorkerName("Listed " + i));
+            registry.enlist("Listed " + i);
         }
     }
 

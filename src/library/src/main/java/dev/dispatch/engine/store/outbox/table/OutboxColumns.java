@@ -1,13 +1,13 @@
 package dev.dispatch.engine.store.outbox.table;
 
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.roster.OutboxReceipt;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.sql.Upsert;
 import dev.dispatch.engine.store.outbox.PendingRow;
-import dev.dispatch.grid.roster.OutboxReceipt;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.sql.Upsert;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;

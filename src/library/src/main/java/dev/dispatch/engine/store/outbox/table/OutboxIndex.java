@@ -1,12 +1,12 @@
 package dev.dispatch.engine.store.outbox.table;
 
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerId;
+import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.store.outbox.OutboxPage;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.PendingRow;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.sql.Dialect;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;

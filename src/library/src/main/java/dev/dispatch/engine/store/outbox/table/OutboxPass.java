@@ -1,12 +1,12 @@
 package dev.dispatch.engine.store.outbox.table;
 
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.OutboxPage.Rest;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.WorkerBackoff;
 import dev.dispatch.engine.store.outbox.table.OutboxIndex.Entry;
 import dev.dispatch.engine.store.outbox.table.OutboxIndex.Position;
-import dev.dispatch.grid.roster.RosterId;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -1,13 +1,13 @@
 package dev.dispatch.engine.store.outbox.writer;
 
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.pool.EmbeddedDatabaseCheck;
+import dev.dispatch.engine.sql.session.StoreJdbcTemplate;
+import dev.dispatch.engine.sql.session.WaitListener;
 import dev.dispatch.engine.store.outbox.table.OutboxColumns;
 import dev.dispatch.engine.store.outbox.table.OutboxTable;
-import dev.dispatch.grid.sql.Database;
-import dev.dispatch.grid.sql.StoreException;
-import dev.dispatch.grid.sql.pool.EmbeddedDatabaseCheck;
-import dev.dispatch.grid.sql.session.StoreJdbcTemplate;
-import dev.dispatch.grid.sql.session.WaitListener;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store.outbox.writer;
 
-import dev.dispatch.engine.cluster.BatchingRosters;
+import dev.dispatch.engine.cluster.Rosters;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier;
@@ -13,7 +13,7 @@ public final class OutboxWriter {
     private final OutboxInserter outbox;
     private final WakeUpBatcher owners;
 
-    public OutboxWriter(OutboxInserter outbox, BatchingRosters rosters, LongSupplier nanoTime) {
+    public OutboxWriter(OutboxInserter outbox, Rosters rosters, LongSupplier nanoTime) {
         this.outbox = outbox;
         this.owners = new WakeUpBatcher(new RelayNotifier(rosters)::wake, rosters::lagNanos, nanoTime);
     }

@@ -2,7 +2,7 @@ package dev.dispatch.engine.store.outbox.writer;
 
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier;
-import dev.dispatch.grid.time.Alarm;
+import dev.dispatch.engine.time.Alarm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 /**
  * Merges the wake-up calls for new workers of one kind while this instance is overloaded. A call for one worker takes
  * almost as much processor time as a call for many. So one call for each commit would leave little time for turns. The
- * rows are safe in the outbox meanwhile.
+ * rows are safe in the outbox meanwhile. The relay itself is not held back, because the backlog would last longer.
  *
  * <p>A call waits only if many others would join it, and then for a multiple of the partition thread's lag. So a quiet
  * kind never waits, and a busy kind waits only briefly if its instance keeps up. Never blocks. Thread-safe.

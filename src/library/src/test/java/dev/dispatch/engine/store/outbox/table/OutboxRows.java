@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.outbox.table;
 
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.outbox.WorkerBackoff;
-import dev.dispatch.grid.roster.RosterId;
-import dev.dispatch.grid.sql.Database;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;

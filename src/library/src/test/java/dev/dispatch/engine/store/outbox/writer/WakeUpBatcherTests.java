@@ -5,9 +5,9 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier;
-import dev.dispatch.grid.roster.RosterId;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.dispatch.bench.faults;
-
-import org.jspecify.annotations.NullMarked;

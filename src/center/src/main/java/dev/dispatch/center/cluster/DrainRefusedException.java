@@ -1,0 +1,11 @@
+package dev.dispatch.center.cluster;
+
+import dev.dispatch.center.settings.CenterTerms;
+
+/** A center cannot be drained or resumed now. The message tells the user why. */
+public class DrainRefusedException extends RuntimeException {
+
+    DrainRefusedException(RuntimeException cause) {
+        super(CenterTerms.of(cause.getMessage()), cause);
+    }
+}

@@ -1,0 +1,70 @@
+package dev.dispatch.center.superhero.registry;
+
+import dev.dispatch.center.superhero.HeroEvent;
+import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.worker.Kind;
+import dev.dispatch.worker.Schedule;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.WorkerInstances;
+import dev.dispatch.worker.WorkerQuery;
+import dev.dispatch.worker.Workers;
+import java.time.Duration;
+import java.util.List;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.stereotype.Component;
+
+/**
+ * Executes a termination when its time for an undo is over. That takes two turns. If one turn did all and then crashed,
+ * the plan could still be undone, although its heroes are gone.
+ */
+@Component
+@Kind("terminations")
+record TerminationWorker(
+        Workers<Superhero> heroes, HeroRegistry registry, WorkerInstances instances, ApplicationEventPublisher events)
+        implements Worker<Termination> {
+
+    /** A termination of up to this many heroes publishes an event for each hero, and a larger one a single event. */
+    private static final int MAX_SINGLE_EVENTS = 3;
+
+    @Override
+    public Termination turn(Termination plan, Turn turn) {
+        switch (plan.step()) {
+            case PLANNED -> turn.next(Duration.ZERO);
+            case BEGUN -> {
+                terminate(plan);
+                turn.finish();
+            }
+            case UNDONE -> turn.finish();
+        }
+        return plan.decide(Termination.Step.BEGUN);
+    }
+
+    /** An undone plan stays a little longer, so that each open page learns of the undo. */
+    @Override
+    public Schedule schedule(Termination plan) {
+        return Schedule.at(
+                plan.step() == Termination.Step.UNDONE ? plan.dueAt().plus(Terminations.GRACE) : plan.dueAt());
+    }
+
+    private void terminate(Termination plan) {
+        String search = plan.selection().search();
+        if (search != null) {
+            registry.terminateAll(WorkerQuery.all().nameContains(search).enlistedBefore(plan.enlistedBefore()));
+            return;
+        }
+        List<String> names = plan.selection().names();
+        boolean isFew = names.size() <= MAX_SINGLE_EVENTS;
+        int terminated = 0;
+        for (String name : names) {
+            // A hero that has taken the name since the plan lives on
+            if (heroes.find(name).filter(plan::includes).isPresent()
+                    && (isFew ? registry.terminate(name) : heroes.terminate(name))) {
+                terminated++;
+            }
+        }
+        if (!isFew && terminated > 0) {
+            events.publishEvent(new HeroEvent.BatchTerminated(terminated, instances.ownName()));
+        }
+    }
+}

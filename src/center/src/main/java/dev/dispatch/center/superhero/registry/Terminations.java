@@ -1,0 +1,124 @@
+package dev.dispatch.center.superhero.registry;
+
+import dev.dispatch.center.cluster.BackgroundQuery;
+import dev.dispatch.center.cluster.TaskFailures;
+import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.center.superhero.registry.Termination.Step;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.WorkerQuery;
+import dev.dispatch.worker.Workers;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.springframework.stereotype.Component;
+
+/**
+ * Plans terminations that can be undone for some seconds, from any center. A {@link TerminationWorker} executes them.
+ */
+@Component
+public class Terminations {
+    /** The time in which a termination can be undone. */
+    public static final Duration GRACE = Duration.ofSeconds(5);
+
+    /** Maximum number of heroes in a selection by name. */
+    public static final int MAX_NAMES = 500;
+
+    /** The page marks the heroes of this many plans. */
+    private static final int SHOWN_PLANS = 500;
+
+    private static final Duration PAGE_TIMEOUT = Duration.ofMillis(200);
+
+    private final Workers<Termination> plans;
+    private final Workers<Superhero> heroes;
+    private final InstantSource clock;
+    private final BackgroundQuery<List<UUID>> undoneQuery;
+    private volatile List<UUID> undone = List.of();
+
+    Terminations(Workers<Termination> plans, Workers<Superhero> heroes, InstantSource clock, TaskFailures failures) {
+        this.plans = plans;
+        this.heroes = heroes;
+        this.clock = clock;
+        this.undoneQuery = new BackgroundQuery<>("undone", Duration.ZERO, failures);
+    }
+
+    /**
+     * Plans the termination of the heroes that are selected now.
+     *
+     * @return empty if no heroes are selected
+     * @throws IllegalArgumentException if more than {@link #MAX_NAMES} names are selected
+     */
+    public Optional<Termination> plan(Selection chosen) {
+        if (chosen.names().size() > MAX_NAMES) {
+            throw new IllegalArgumentException("At most %d can be chosen by name, not %d"
+                    .formatted(MAX_NAMES, chosen.names().size()));
+        }
+        Instant until = clock.instant().plusMillis(1);
+        List<String> living = chosen.names().stream()
+                .filter(name -> heroes.find(name).isPresent())
+                .toList();
+        String search = chosen.search();
+        long count = search == null
+                ? living.size()
+                : heroes.count(WorkerQuery.all().nameContains(search).enlistedBefore(until));
+        if (count == 0) {
+            return Optional.empty();
+        }
+        Termination plan = new Termination(
+                UUID.randomUUID(),
+                new Selection(living, search),
+                Math.toIntExact(count),
+                until,
+                clock.instant().plus(GRACE),
+                Step.PLANNED);
+        plans.enlist(plan.id().toString(), plan);
+        return Optional.of(plan);
+    }
+
+    /** Undoes a termination, and returns whether the heroes live on. Otherwise it was too late, and they end. */
+    public boolean undo(UUID id) {
+        try {
+            return plans.update(id.toString(), plan -> plan.decide(Step.UNDONE)).step() == Step.UNDONE;
+        } catch (NoSuchElementException e) {
+            return plans.findEnded(id.toString())
+                    .filter(end -> end.state().step() == Step.UNDONE)
+                    .isPresent();
+        }
+    }
+
+    /** The terminations whose heroes are still to end. */
+    public List<Termination> planned() {
+        return all().filter(plan -> plan.step() != Step.UNDONE).toList();
+    }
+
+    /** The ids of the terminations that were just undone, or the last answer if a center takes over 200 ms. */
+    public List<UUID> recentlyUndone() {
+        return undoneQuery
+                .run(
+                        () -> undone = all().filter(plan -> plan.step() == Step.UNDONE)
+                                .map(Termination::id)
+                                .toList(),
+                        PAGE_TIMEOUT)
+                .exceptionally(failure -> undone)
+                .join();
+    }
+
+    /** Whether another pending termination may include a hero of this one. */
+    public boolean mayStillTerminate(UUID id) {
+        return plans.find(id.toString())
+                .map(own -> own.state().selection())
+                .filter(own -> planned().stream()
+                        .anyMatch(other ->
+                                !other.id().equals(id) && other.selection().mayOverlap(own)))
+                .isPresent();
+    }
+
+    private Stream<Termination> all() {
+        return plans.page(WorkerQuery.all().orderByEnlistment(), 0, SHOWN_PLANS).content().stream()
+                .map(Status::state);
+    }
+}

@@ -1,8 +1,0 @@
-package dev.dispatch.grid.roster;
-
-/**
- * Identifies a row of the outbox that a roster has applied to a worker.
- *
- * @param createdAt of the row, in epoch milliseconds; a database can give an id again after a failover
- */
-public record OutboxReceipt(String name, long id, long createdAt) {}

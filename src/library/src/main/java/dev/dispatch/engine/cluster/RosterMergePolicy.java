@@ -1,0 +1,26 @@
+package dev.dispatch.engine.cluster;
+
+import com.hazelcast.nio.ObjectDataInput;
+import com.hazelcast.nio.ObjectDataOutput;
+import com.hazelcast.spi.merge.MergingValue;
+import com.hazelcast.spi.merge.SplitBrainMergePolicy;
+import dev.dispatch.engine.model.WorkerRoster;
+import org.jspecify.annotations.Nullable;
+
+/** Merges rosters after a split brain. Without state, and public because Hazelcast creates it by name. */
+public class RosterMergePolicy implements SplitBrainMergePolicy<Object, MergingValue<Object>, Object> {
+    @Override
+    public Object merge(MergingValue<Object> merging, @Nullable MergingValue<Object> existing) {
+        Object other = merging.getDeserializedValue();
+
+        return existing == null
+                ? other
+                : WorkerRoster.merge((WorkerRoster) existing.getDeserializedValue(), (WorkerRoster) other);
+    }
+
+    @Override
+    public void writeData(ObjectDataOutput out) {}
+
+    @Override
+    public void readData(ObjectDataInput in) {}
+}

@@ -1,0 +1,76 @@
+package dev.dispatch.engine.cluster;
+
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.member.transport.BatchScope;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.WorkerOrder;
+import dev.dispatch.engine.model.roster.WorkerSearch;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads each roster of a kind once. Reads small rosters in batches, because their pages would take two round trips
+ * each. Thread-safe.
+ */
+final class RosterScan {
+    /** A roster with more workers is read by pages. */
+    private static final int SMALL = 4;
+
+    /** The number of rosters in the first batch. */
+    private static final int FIRST_BATCH = 4;
+
+    /** A later batch aims at so many workers. Their states take heap and grow stale until they are consumed. */
+    private static final int READ_AHEAD = 32;
+
+    private static final RosterQuery<Slice> FIRST_WORKERS =
+            new RosterQuery.SelectWorkers(new WorkerSearch("", WorkerOrder.NAME, false, null), SMALL);
+
+    private final RosterClient client;
+    private final Set<Integer> unread;
+    private final Map<Integer, CompletableFuture<Slice>> answers = new HashMap<>();
+    private long rostersSeen;
+    private long workersSeen;
+
+    RosterScan(RosterClient client) {
+        this.client = client;
+        this.unread = new LinkedHashSet<>(client.keys());
+    }
+
+    Stream<WorkerSnapshot> read(int key) {
+        CompletableFuture<Slice> answer = takeAnswer(key);
+        // After a failure, pages() retries, and reports the cause
+        Slice first =
+                answer == null ? null : answer.exceptionally(failure -> null).join();
+        if (first != null) {
+            count(first);
+        }
+        return first != null && first.matching() <= SMALL
+                ? first.workers().stream()
+                : client.pages(key).flatMap(List::stream);
+    }
+
+    /** Sends the next batch if it is needed. Returns null once the rosters have turned out to be large. */
+    private synchronized @Nullable CompletableFuture<Slice> takeAnswer(int key) {
+        if (unread.remove(key) && workersSeen <= SMALL * rostersSeen) {
+            // Names spread evenly, so the rosters seen so far predict the size of the others
+            long size = Math.max(FIRST_BATCH, READ_AHEAD * rostersSeen / (workersSeen + 1));
+            List<Integer> batch =
+                    Stream.concat(Stream.of(key), unread.stream()).limit(size).toList();
+            batch.forEach(unread::remove);
+            BatchScope.run(() -> batch.forEach(each -> answers.put(each, client.queryOnce(each, FIRST_WORKERS))));
+        }
+        return answers.remove(key);
+    }
+
+    private synchronized void count(Slice roster) {
+        rostersSeen++;
+        workersSeen += roster.matching();
+    }
+}

@@ -1,0 +1,279 @@
+package dev.dispatch.engine.cluster;
+
+import com.hazelcast.cluster.Member;
+import com.hazelcast.config.InMemoryFormat;
+import com.hazelcast.config.MapConfig;
+import com.hazelcast.config.MergePolicyConfig;
+import com.hazelcast.core.HazelcastException;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.map.EntryProcessor;
+import com.hazelcast.map.IMap;
+import com.hazelcast.partition.Partition;
+import com.hazelcast.partition.PartitionService;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.instances.Gate;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.member.MemberConfig;
+import dev.dispatch.engine.member.internals.HazelcastInternals;
+import dev.dispatch.engine.member.transport.EntryId;
+import dev.dispatch.engine.member.transport.Transport;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Exchange;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All rosters of one kind, one per partition. The key of a roster is the smallest number that hashes to its partition.
+ * A worker belongs to the roster of the partition of its name, and lives at the owner of that partition. The
+ * {@link Transport} sends the commands for single rosters in batches.
+ */
+public class Rosters {
+    private final IMap<Integer, WorkerRoster> map;
+
+    private final Instances instances;
+
+    public final String whyMissing;
+    private final boolean stored;
+    private final Map<Integer, Integer> keyOfPartition = new HashMap<>();
+    private final Map<Integer, Partition> partitionOfKey = new HashMap<>();
+
+    private final Set<Integer> keys;
+    private volatile boolean complete;
+    private final Transport transport;
+    private final Map<Integer, EntryId> entries = new HashMap<>();
+    private volatile boolean isServed = true;
+
+    /**
+     * The rosters in a map.
+     *
+     * @param stored whether they are loaded from a store, and saved in it
+     * @param whyMissing says to users why a roster has no answer
+     */
+    public Rosters(
+            HazelcastInstance hazelcast,
+            Transport transport,
+            Instances instances,
+            String map,
+            boolean stored,
+            String whyMissing) {
+        this.map = hazelcast.getMap(map);
+        PartitionService partitions = hazelcast.getPartitionService();
+        this.instances = instances;
+        this.stored = stored;
+        this.whyMissing = whyMissing;
+        for (int key = 0; keyOfPartition.size() < partitions.getPartitions().size(); key++) {
+            keyOfPartition.putIfAbsent(partitions.getPartition(key).getPartitionId(), key);
+        }
+
+        this.keys = Set.copyOf(keyOfPartition.values());
+        keys.forEach(key -> partitionOfKey.put(key, partitions.getPartition(key)));
+        this.transport = transport;
+        partitionOfKey.forEach((key, partition) -> entries.put(key, new EntryId(map, key, partition.getPartitionId())));
+    }
+
+    /** The configuration of maps of rosters; the name can have a wildcard. */
+    public static MapConfig mapConfig(String name, int backups) {
+        return new MapConfig(name)
+                .setInMemoryFormat(InMemoryFormat.OBJECT)
+                .setBackupCount(backups)
+                .setStatisticsEnabled(false)
+                .setMergePolicyConfig(new MergePolicyConfig(RosterMergePolicy.class.getName(), 1));
+    }
+
+    Gate gate() {
+        return instances.gate();
+    }
+
+    /** The keys of all rosters. */
+    public Set<Integer> all() {
+        return keys;
+    }
+
+    /** The keys of the rosters that this instance owns and {@linkplain #setServed serves}. A local read. */
+    public Set<Integer> own() {
+        return isServed ? local() : Set.of();
+    }
+
+    /** Sets whether the loops of this instance work on these rosters. The rosters stay in memory either way. */
+    public void setServed(boolean served) {
+        isServed = served;
+    }
+
+    public boolean isServed() {
+        return isServed;
+    }
+
+    /** The keys of the rosters in the partitions of this instance. */
+    Set<Integer> local() {
+        Set<Integer> own = new HashSet<>();
+        for (int key : keys) {
+            if (owner(key).filter(Member::localMember).isPresent()) {
+                own.add(key);
+            }
+        }
+        return own;
+    }
+
+    /** Asks for the sizes, deadlines and homes of rosters. Those that do not exist yet have no answer. */
+    public CompletionStage<Map<Integer, RosterQuery.SweepReport>> sweep(Set<Integer> keys) {
+        return submit(keys, new RosterQuery.Sweep(instances.self().id()));
+    }
+
+    /** Asks the rosters at other instances, which do not answer an instance that they have removed. */
+    public CompletionStage<?> askOthers() {
+        Set<Integer> others = new HashSet<>(all());
+        others.removeAll(own());
+        return others.isEmpty()
+                ? CompletableFuture.failedStage(new IllegalStateException("No other instance has rosters"))
+                : sweep(others);
+    }
+
+    /** Whether rosters are loaded from a store, and saved in it. */
+    public boolean areStored() {
+        return stored;
+    }
+
+    /**
+     * Whether all rosters have been loaded since this instance started; always true without a store. Until then, this
+     * method asks their owners, and waits for a second at most. A later answer counts for the next call.
+     */
+    public boolean wereLoaded() {
+        if (stored && !complete) {
+            sweep(all())
+                    .thenAccept(found -> {
+                        if (found.size() == all().size()) {
+                            complete = true;
+                        }
+                    })
+                    .exceptionally(failure -> null)
+                    .toCompletableFuture()
+                    .completeOnTimeout(null, 1, TimeUnit.SECONDS)
+                    .join();
+        }
+        return !stored || complete;
+    }
+
+    public <R> CompletionStage<Map<Integer, R>> submit(
+            Set<Integer> keys, EntryProcessor<Integer, WorkerRoster, R> processor) {
+        return guarded(() -> map.submitToKeys(keys, processor));
+    }
+
+    public <R extends @Nullable Object> CompletionStage<R> submit(
+            int key, EntryProcessor<Integer, WorkerRoster, R> processor) {
+        return guarded(() -> transport.submit(Objects.requireNonNull(entries.get(key)), processor));
+    }
+
+    /**
+     * Ends attempts of a roster, and begins others if this instance owns the roster. The stage completes when backups
+     * have done the same.
+     */
+    public CompletionStage<Exchange.Answer> exchange(int key, Exchange exchange, Exchange.Watcher watcher) {
+        WorkerCommand.ExchangeOperation command =
+                new WorkerCommand.ExchangeOperation(new WorkerCommand.ExchangeTurns(exchange, !areStored()), watcher);
+        return submit(key, command).thenApplyAsync(command::answer, Runnable::run);
+    }
+
+    /** Removes the rosters in the partitions of this instance, so that they are loaded again. */
+    public CompletableFuture<Void> unloadLocal() {
+        return submit(local(), new SaveCommand.Summarize())
+                .thenCompose(summaries -> CompletableFuture.allOf(summaries.entrySet().stream()
+                        .map(roster -> submit(
+                                        roster.getKey(),
+                                        new SaveCommand.Unload(roster.getValue().load()))
+                                .toCompletableFuture())
+                        .toArray(CompletableFuture[]::new)))
+                .toCompletableFuture();
+    }
+
+    /** Passes an object to its handler at a member. The handler must not block. Best effort. */
+    public void tell(Member target, Object body) {
+        transport.tell(target, body);
+    }
+
+    /** How long a message of {@link #tell} has recently waited to be sent, as a moving average. */
+    public long lagNanos() {
+        return transport.lagNanos();
+    }
+
+    /** The members with a replica of a roster. A local read. */
+    public List<UUID> holders(int key, int replicas) {
+        return transport.holders(Objects.requireNonNull(entries.get(key)), replicas);
+    }
+
+    /** A copy of a roster, from its owner; null if it does not exist yet. */
+    public @Nullable WorkerRoster copy(int key) {
+        return map.get(key);
+    }
+
+    static WorkersUnavailableException leaving(Exception cause) {
+        return new WorkersUnavailableException("This instance is leaving; use another one", cause);
+    }
+
+    /** Turns an exception of the call itself into a failed stage. */
+    public static <R extends @Nullable Object> CompletionStage<R> guarded(Supplier<CompletionStage<R>> request) {
+        try {
+            return request.get();
+        } catch (HazelcastException | IllegalStateException e) {
+            return CompletableFuture.failedStage(e);
+        }
+    }
+
+    /** The key of the roster of a name. */
+    public int key(String name) {
+        return Objects.requireNonNull(keyOfPartition.get(HazelcastInternals.partitionOf(name, keys.size())));
+    }
+
+    /** Returns a function that gives the same result as {@link #key}, but needs no running member. */
+    public static ToIntFunction<String> keysWithoutMember() {
+        int partitions = MemberConfig.PARTITIONS;
+        Map<Integer, Integer> keys = new HashMap<>();
+        for (int key = 0; keys.size() < partitions; key++) {
+            keys.putIfAbsent(HazelcastInternals.partitionOf(key, partitions), key);
+        }
+        return name -> Objects.requireNonNull(keys.get(HazelcastInternals.partitionOf(name, partitions)));
+    }
+
+    public Optional<Member> owner(int key) {
+        try {
+            return Optional.ofNullable(partitionOfKey.get(key)).map(Partition::getOwner);
+        } catch (HazelcastInstanceNotActiveException e) {
+            return Optional.empty(); // this instance has left
+        }
+    }
+
+    /** Says where a worker lives, as far as this instance knows. A local read. */
+    public LocatedWorker locate(WorkerSnapshot worker) {
+        UUID member = ownerId(key(worker.name()));
+        return new LocatedWorker(worker, member, nameOf(member));
+    }
+
+    /** The name of the instance where the workers of a roster live. A local read. */
+    public String ownerName(int key) {
+        return nameOf(ownerId(key));
+    }
+
+    private UUID ownerId(int key) {
+        return owner(key).map(Member::getUuid).orElseGet(() -> instances.self().id());
+    }
+
+    private String nameOf(UUID member) {
+        return instances.nameOf(member).orElse("unknown");
+    }
+}

@@ -1,0 +1,41 @@
+package dev.dispatch.engine.model.roster;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A worker at one of its turns or at its end, as queries answer it and a store keeps it. Times are in epoch
+ * milliseconds.
+ *
+ * @param name unique in the cluster
+ * @param turns how many it has taken
+ * @param nextTurnAt when its next turn is due
+ * @param endedAt when it finished or was terminated; 0 while it lives
+ * @param cause why it is gone; null while it lives, or if the cause is unknown
+ */
+public record WorkerSnapshot(
+        String name,
+        Record state,
+        long enlistedAt,
+        int turns,
+        long nextTurnAt,
+
+        long endedAt,
+        @Nullable Cause cause) {
+    /** The deadline of something that is never due. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /** Why a worker is gone. The names are part of the protocol and of stores. */
+    public enum Cause {
+        /** Its own turn has ended it. */
+        FALLEN,
+        TERMINATED
+    }
+
+    public boolean isAlive() {
+        return endedAt == 0;
+    }
+
+    public WorkerSnapshot ended(Cause why, long at) {
+        return new WorkerSnapshot(name, state, enlistedAt, turns, nextTurnAt, at, why);
+    }
+}

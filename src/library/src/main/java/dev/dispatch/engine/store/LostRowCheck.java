@@ -1,0 +1,117 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.cluster.ServedRosters;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.Slice;
+import dev.dispatch.engine.model.roster.WorkerOrder;
+import dev.dispatch.engine.model.roster.WorkerSearch;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.tables.FencedTable;
+import dev.dispatch.engine.store.tables.FencedTable.Row;
+import java.time.InstantSource;
+import java.util.Deque;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices that the store has lost rows, by reading one row that it must have: the canary. Not thread-safe, except for
+ * {@link #loaded}.
+ */
+public final class LostRowCheck {
+
+    private static final RosterQuery.SelectWorkers FIRST_WORKER =
+            new RosterQuery.SelectWorkers(new WorkerSearch("", WorkerOrder.NAME, false, null), 1);
+
+    /** How long to wait for a roster. It is short, because no call is saved meanwhile. */
+    private static final long TIMEOUT_MILLIS = 250;
+
+    private static final Logger log = LoggerFactory.getLogger(LostRowCheck.class);
+
+    private final FencedTable table;
+    private final ServedRosters rosters;
+    private final InstantSource clock;
+
+    /** A row of the last save, or another one that the store had. */
+    private @Nullable Row latest;
+
+    /**
+     * What {@link #latest} was at the previous check. A newer row would prove nothing, because it may have been saved
+     * after the loss.
+     */
+    private @Nullable Row canary;
+
+    /** Where to look for a canary next, while this instance has saved nothing. */
+    private final Deque<RosterId> candidates = new ConcurrentLinkedDeque<>();
+
+    LostRowCheck(FencedTable table, ServedRosters rosters, InstantSource clock) {
+        this.table = table;
+        this.rosters = rosters;
+        this.clock = clock;
+    }
+
+    public void saved(RosterId id, WorkerSnapshot worker) {
+        latest = new Row(id, worker);
+    }
+
+    public void loaded(RosterId id, WorkerRoster roster) {
+        if (roster.size() > 0) {
+            candidates.addFirst(id);
+        }
+    }
+
+    /** Forgets the rows that the store has had so far, so that their absence does not count as a loss. */
+    public void reset() {
+        latest = null;
+        canary = null;
+    }
+
+    /**
+     * Whether the store lacks a row that it had: somebody deleted it or restored a backup, or a replica that was behind
+     * has taken over.
+     */
+    boolean hasLostRows(Set<RosterId> loaded) {
+        boolean isLost = false;
+        if (canary != null && loaded.contains(canary.roster())) {
+            WorkerSnapshot saved = canary.worker();
+            boolean isMissing = table.find(canary.roster(), saved.name())
+                    .map(row -> table.replaces(row, saved) && !table.replaces(saved, row))
+                    .orElse(true);
+            // The row of a worker that ended long ago proves nothing: it may be deleted at any time
+            boolean isExpired = !saved.isAlive() && clock.millis() - saved.endedAt() > FencedTable.ENDS_MILLIS;
+            isLost = isMissing && !isExpired;
+            latest = isMissing || isExpired ? null : latest;
+        } else if (!loaded.isEmpty() && (latest == null || !loaded.contains(latest.roster()))) {
+            latest = findSaved(loaded);
+        }
+        canary = latest;
+        return isLost;
+    }
+
+    /** Looks for any stored worker. Each call tries one more roster. */
+    private @Nullable Row findSaved(Set<RosterId> loaded) {
+        candidates.retainAll(loaded);
+        if (candidates.isEmpty()) {
+            candidates.addAll(loaded);
+        }
+        RosterId id = candidates.removeFirst();
+        Slice first = rosters.submit(id, FIRST_WORKER)
+                .toCompletableFuture()
+                .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> {
+                    log.debug("{} did not answer; the next check asks another roster", id, failure);
+                    return null;
+                })
+                .join();
+        return first == null || first.workers().isEmpty()
+                ? null
+                : table.find(id, first.workers().get(0).name())
+                        .map(worker -> new Row(id, worker))
+                        .orElse(null);
+    }
+}

@@ -1,0 +1,114 @@
+package dev.dispatch.engine.store.tables;
+
+import dev.dispatch.engine.cluster.Rosters;
+import dev.dispatch.engine.model.roster.RosterId;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.roster.WorkerSnapshot.Cause;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.StatementPipeline;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.dialect.Dialects;
+import dev.dispatch.hook.StoreImport;
+import dev.dispatch.settings.StartRefusedException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * Runs the {@link StoreImport} of a program, and writes its workers to {@code dispatch_workers}.
+ *
+ * @param encoder turns a state into JSON
+ */
+public record WorkerImport<S>(StoreImport<S> source, Function<S, byte[]> encoder, InstantSource clock) {
+
+    /** The server ends an import that is silent for this long, so a lost host does not block the other instances. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** Runs the import if it is due. Always calls {@code upgradeTables}, unless the store is refused before. */
+    void runIfDue(Database database, Runnable upgradeTables) {
+        try {
+            boolean isDue = database.query(jdbc -> source.check(new Session(database, jdbc)));
+            if (isDue) {
+                database.requireUndamaged(null);
+            }
+            upgradeTables.run();
+            if (isDue) {
+                database.withStrictTimeout(TIMEOUT).writeExclusively(jdbc -> {
+                    Session session = new Session(database, jdbc);
+                    source.run(session, session);
+                    return true;
+                });
+            }
+        } catch (StartRefusedException e) {
+            throw new StoreException(String.valueOf(e.getMessage()), true);
+        }
+    }
+
+    private WorkerSnapshot snapshot(StoreImport.Row<S> row) {
+        // The worker's bean may not exist yet. Its schedule applies later, as for the rows of an earlier version
+        Deadline deadline = Deadline.chosen(row.nextTurnAt(), Deadline.UNKNOWN);
+        WorkerEntry entry = new WorkerEntry(encoder.apply(row.state()), deadline, clock.millis());
+        StoreImport.End end = row.end();
+        Boolean isFinished = end == null ? null : end.isFinished();
+        Cause cause = isFinished == null ? null : isFinished ? Cause.FALLEN : Cause.TERMINATED;
+        return new WorkerSnapshot(
+                row.name(), entry, row.enlistedAt(), row.turns(), row.nextTurnAt(), end == null ? 0 : end.at(), cause);
+    }
+
+    private final class Session implements StoreImport.Store, StoreImport.Target<S> {
+        private final ToIntFunction<String> rosterKeys = Rosters.keysWithoutMember();
+        private final Database database;
+        private final JdbcTemplate jdbc;
+
+        Session(Database database, JdbcTemplate jdbc) {
+            this.database = database;
+            this.jdbc = jdbc;
+        }
+
+        @Override
+        public JdbcTemplate jdbc() {
+            return jdbc;
+        }
+
+        @Override
+        public boolean isPostgresql() {
+            return database.dialect() == Dialects.POSTGRESQL;
+        }
+
+        @Override
+        public String place() {
+            return database.place;
+        }
+
+        @Override
+        public List<String> tables() {
+            return database.tables(jdbc);
+        }
+
+        @Override
+        public boolean contains(String name) {
+            String select = "SELECT 1 FROM dispatch_workers WHERE kind = ? AND roster = ? AND name = ?";
+            return !jdbc.queryForList(select, source.kind(), rosterKeys.applyAsInt(name), name)
+                    .isEmpty();
+        }
+
+        @Override
+        public void add(List<StoreImport.Row<S>> workers) {
+            List<@Nullable Object[]> rows = new ArrayList<>();
+            for (StoreImport.Row<S> worker : workers) {
+                RosterId roster = new RosterId(source.kind(), rosterKeys.applyAsInt(worker.name()));
+                rows.add(WorkerColumn.write(roster, snapshot(worker)));
+            }
+            StatementPipeline pipeline = new StatementPipeline(database.dialect(), jdbc);
+            database.dialect().insert(pipeline, WorkerColumn.UPSERT, rows);
+            pipeline.flush();
+        }
+    }
+}

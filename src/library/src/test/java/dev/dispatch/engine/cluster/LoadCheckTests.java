@@ -1,0 +1,41 @@
+package dev.dispatch.engine.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.partition.Partition;
+import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.member.transport.Transport;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class LoadCheckTests {
+    @Test
+    void lateAnswerCountsForTheNextCheck() {
+        HazelcastInstance hazelcast = mock(HazelcastInstance.class, RETURNS_DEEP_STUBS);
+        Set<Partition> partitions = Set.of(mock(Partition.class));
+        CompletableFuture<Map<Object, Object>> late = new CompletableFuture<>();
+        when(hazelcast.getPartitionService().getPartitions()).thenReturn(partitions);
+        when(hazelcast.getMap("rosters").submitToKeys(any(), any()))
+                .thenReturn(late)
+                .thenReturn(new CompletableFuture<>());
+        Rosters rosters = new Rosters(
+                hazelcast,
+                mock(Transport.class),
+                mock(Instances.class, RETURNS_DEEP_STUBS),
+                "rosters",
+                true,
+                "not loaded");
+        assertThat(rosters.wereLoaded()).isFalse();
+
+        late.complete(Map.of(0, "a position"));
+
+        assertThat(rosters.wereLoaded()).isTrue();
+    }
+}
