@@ -4,7 +4,11 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
-/** Decides how often sections are refreshed. Thread-safe. Points in time are those of {@link System#nanoTime}. */
+/**
+ * Decides how often sections are refreshed. That depends on their cost, because a table that is sorted by a field reads
+ * the state of each hero, on the threads that turns need too. Thread-safe. Points in time are those of
+ * {@link System#nanoTime}.
+ */
 final class RefreshRate {
 
     private static final Duration MIN_PERIOD = Duration.ofMillis(500);
