@@ -42,7 +42,9 @@ class MachineAddressIT {
         await().atMost(Duration.ofSeconds(150))
                 .until(() -> get(gotham, "/actuator/health/cluster").contains(" 200"));
         assertThat(get(gotham, "/")).doesNotContain(warning);
-        assertThat(gotham.output()).containsOnlyOnce(warning).contains("Gotham has found other centers");
+        assertThat(gotham.output())
+                .containsOnlyOnce("Gotham finds no other instance. It listens beyond loopback")
+                .contains("Gotham has found other instances");
         metropolis.kill();
         gotham.kill();
     }
@@ -68,10 +70,10 @@ class MachineAddressIT {
 
         gotham.inNetwork("ip address delete 10.0.0.1/24 dev eth0; ip address add 10.0.0.2/24 dev eth0");
         assertThat(gotham.exitStatus()).isEqualTo(2);
-        assertThat(gotham.output().lines())
-                .last()
-                .asString()
-                .contains("Gotham lost its address 10.0.0.1 and needs a new start to use 10.0.0.2; this center ends");
+        assertThat(gotham.output().lines().map(line -> line.replaceFirst("^\\S+ ERROR \\S+ +", "")))
+                .endsWith(
+                        "Gotham lost its address 10.0.0.1 and needs a new start to use 10.0.0.2; this instance ends",
+                        "No workers run here until the application is started again");
     }
 
     private static String readiness(CenterProcess center) {
