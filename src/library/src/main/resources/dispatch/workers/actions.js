@@ -41,7 +41,7 @@ export function act(kind, action, target) {
     let changed = 0;
     let skipped = 0;
     for (const body of target.bodies) {
-      const { workers, skippedPaused = 0 } = await post(`${pathOf(kind.name)}/${action}${queryOf({ atMost: target.atMost?.(action) })}`, body);
+      const { workers, skippedPaused = 0 } = await post(`${pathOf(kind.name)}/${action}${queryOf(target.guard?.(action) ?? {})}`, body);
       changed += workers;
       skipped += skippedPaused;
     }

@@ -47,8 +47,6 @@ export function stateEditor(kindName, name, refresh) {
     $("#draft").focus();
   };
   $("#discard").onclick = close;
-  // After a conflict, the second click of a double click would overwrite
-  $("#save").addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
   $("#editor").onsubmit = async (event) => {
     event.preventDefault();
     if (!isEnabled($("#save"))) return;

@@ -50,12 +50,12 @@ export function workerList(kindName, refresh) {
     return { ...(await get(path + queryOf({ status: "ended", search, state, page, size }), ENDED_MILLIS)), ended: true };
   }
 
-  function show(kind, { status, cause, search, state, sort }, { content, page, ended }) {
+  function show(kind, { status, cause, search, state, sort }, { content, page, ended, until }) {
     const lastPage = Math.max(0, page.totalPages - 1);
     if (page.number > lastPage) return go({ page: lastPage }, "replaceState");
     const filter = { status, cause, search, state };
     if (JSON.stringify(filter) !== JSON.stringify(shown.filter)) selected.clear();
-    shown = { kind, filter, ended, total: page.totalElements, page: page.number };
+    shown = { kind, filter, ended, until, total: page.totalElements, page: page.number };
     $("#list").hidden = false;
     showFilter();
     write($("#living thead .state"), kind.recurring ? "Schedule" : "State");
@@ -163,7 +163,7 @@ export function workerList(kindName, refresh) {
   }
 
   function matchingWorkers() {
-    const { filter, total } = shown;
+    const { filter, total, until } = shown;
     const conditions = Object.entries(filter).filter(([, value]) => value);
     return {
       label: (verb) => `${verb} all ${number(total)}${conditions.length ? " matching" : ""}`,
@@ -173,8 +173,8 @@ export function workerList(kindName, refresh) {
       allows: (action) => total > 0 && !(action === "terminate" && ["running", "has-messages"].includes(filter.status)),
       alwaysAsks: true,
       gaveUp: filter.status === "gave-up",
-      // States change while the dialog is open, and an outage that begins then must not end all workers
-      atMost: (action) => (filter.state || (action === "terminate" && (filter.status || filter.cause)) ? total : undefined),
+      // While the dialog is open, workers enlist and states change. An outage that begins then must not end all workers
+      guard: (action) => (filter.state || (action === "terminate" && (filter.status || filter.cause)) ? { atMost: total } : { until }),
     };
   }
 

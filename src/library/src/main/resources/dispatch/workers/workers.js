@@ -96,6 +96,12 @@ function showNavigation() {
   });
 }
 
+// The second click of a double click would repeat an action, confirm its dialog, or hit the button that has taken its place
+document.addEventListener("click", (event) => {
+  if (event.detail < 2 || !event.target.closest("button:not(#previous, #next, [data-sort])")) return;
+  event.preventDefault();
+  event.stopPropagation();
+}, true);
 document.addEventListener("visibilitychange", refresh);
 $("#home").ariaCurrent = kindName ? null : "page";
 write($("#title"), workerName || kindName || "Workers");

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -178,6 +179,37 @@ public class Browser implements AutoCloseable {
                     return true;
                 },
                 "a click on " + selector);
+    }
+
+    /** Clicks where an element is, even if another one covers it. */
+    public void clickAt(String selector) {
+        press(middleOf(selector), 1);
+    }
+
+    /** A double click whose second click comes after the first one has changed the page. */
+    public void doubleClick(String selector, Runnable between) {
+        Map<?, ?> point = middleOf(selector);
+        press(point, 1);
+        between.run();
+        press(point, 2);
+    }
+
+    private Map<?, ?> middleOf(String selector) {
+        return (Map<?, ?>) until(browser -> driver.executeScript("""
+                const element = document.querySelector(arguments[0]);
+                if (!element) return null;
+                element.scrollIntoView({ block: "nearest" });
+                const { x, y, width, height } = element.getBoundingClientRect();
+                return { x: x + width / 2, y: y + height / 2 };
+                """, selector), selector);
+    }
+
+    private void press(Map<?, ?> point, int clickCount) {
+        for (String type : List.of("mousePressed", "mouseReleased")) {
+            Map<String, Object> event = new HashMap<>(Map.of("type", type, "button", "left", "clickCount", clickCount));
+            point.forEach((axis, value) -> event.put((String) axis, value));
+            command("Input.dispatchMouseEvent", event);
+        }
     }
 
     public void awaitNone(String selector) {

@@ -38,7 +38,8 @@ import tools.jackson.databind.JsonNode;
  *       too.
  * </ul>
  *
- * <p>With {@code ?atMost=12}, an action answers 409 and changes nothing if the body selects more than 12 workers.
+ * <p>With {@code ?atMost=12}, an action answers 409 and changes nothing if the body selects more than 12 workers. If
+ * you copy {@code until} from a list into {@code ?until=}, an action spares the workers that have enlisted since.
  */
 record ActionsController(KindLookup kinds) {
     private static final int MAX_BODY_BYTES = 512 * 1_024;
@@ -77,10 +78,13 @@ record ActionsController(KindLookup kinds) {
     }
 
     ServerResponse applyAction(ServerRequest request) throws IOException {
-        int atMost = PageRequest.number(Http.parameters(request, "atMost"), "atMost", UNLIMITED);
+        Map<String, String> guards = Http.parameters(request, "atMost", "until");
+        int atMost = PageRequest.number(guards, "atMost", UNLIMITED);
         Assert.isTrue(atMost >= 0, "atMost must be 0 or more, not " + atMost);
         KindClient<?> kind = kinds.of(request);
-        WorkerSelection selection = selection(Http.body(request, MAX_BODY_BYTES));
+        WorkerSelection asked = selection(Http.body(request, MAX_BODY_BYTES));
+        WorkerSelection selection =
+                new WorkerSelection(asked.names(), asked.search(), Http.until(guards.get("until")), asked.filter());
         return Http.json(apply(request, kind, request.pathVariable("action"), selection, atMost));
     }
 

@@ -4,6 +4,8 @@ import static org.springframework.http.HttpStatus.NOT_FOUND;
 
 import dev.dispatch.engine.cluster.PageRequest;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -97,5 +99,18 @@ final class Http {
             response.getOutputStream().write(body);
             return null;
         });
+    }
+
+    /** Reads the guard {@code until} of an action, in epoch milliseconds. Without it, there is no limit. */
+    static long until(@Nullable String text) {
+        if (text == null) {
+            return Long.MAX_VALUE;
+        }
+        try {
+            return Instant.parse(text).toEpochMilli();
+        } catch (DateTimeParseException | ArithmeticException e) {
+            throw new IllegalArgumentException(
+                    "until must be a time such as 2030-01-31T12:00:00Z, not '" + text + "'", e);
+        }
     }
 }

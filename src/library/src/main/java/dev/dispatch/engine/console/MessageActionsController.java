@@ -10,8 +10,6 @@ import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -143,7 +141,7 @@ record MessageActionsController(KindLookup kinds, DeadLetterSearch search) {
                                 WorkerName.requireUnchanged(body.get("name").stringValue())))
                         : WorkerSelection.matching(search),
                 body.has("id") ? Set.of(id(body.get("id").stringValue())) : Set.of(),
-                body.has("until") ? until(body.get("until").stringValue()) : Long.MAX_VALUE);
+                Http.until(body.path("until").stringValue(null)));
     }
 
     private static boolean hasKnownForm(JsonNode body) {
@@ -161,15 +159,6 @@ record MessageActionsController(KindLookup kinds, DeadLetterSearch search) {
             return UUID.fromString(text);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("id must be that of a message, not '" + text + "'", e);
-        }
-    }
-
-    private static long until(String text) {
-        try {
-            return Instant.parse(text).toEpochMilli();
-        } catch (DateTimeParseException | ArithmeticException e) {
-            throw new IllegalArgumentException(
-                    "until must be a time such as 2030-01-31T12:00:00Z, not '" + text + "'", e);
         }
     }
 }

@@ -11,6 +11,7 @@ import dev.dispatch.engine.model.roster.WorkerName;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.WorkerStore;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +32,8 @@ record WorkersController(
         Supplier<Optional<WorkerStore>> store,
         Supplier<Instances> instances,
         @Nullable String traceUrl) {
-    record PageResource(List<WorkerResource> content, PageMetadata page) {}
+    /** An action with this {@code until} spares the workers that enlist later. */
+    record PageResource(List<WorkerResource> content, PageMetadata page, Instant until) {}
 
     ServerResponse list(ServerRequest request) {
         KindClient<?> kind = kinds.of(request);
@@ -39,6 +41,7 @@ record WorkersController(
                 Http.parameters(request, "page", "search", "size", "sort", "status", "cause", "state");
         String state = parameters.getOrDefault("state", "");
         PageRequest page = PageRequest.of(parameters, WorkerEntry.SORT_KEYS, "Workers");
+        Instant until = Instant.ofEpochMilli(System.currentTimeMillis());
         if ("ended".equals(parameters.get("status"))) {
             Assert.isTrue(
                     !parameters.containsKey("sort") && !parameters.containsKey("cause"),
@@ -46,15 +49,15 @@ record WorkersController(
             Assert.isTrue(state.isEmpty(), "Only living workers can be searched by state");
             Slice ended = new EndedWorkers(kind, store.get()).page(page);
             return json(
-                    page, ended.workers().stream().map(WorkerResource::ofEnded).toList(), ended.matching());
+                    page, ended.workers().stream().map(WorkerResource::ofEnded).toList(), ended.matching(), until);
         }
         SnapshotPage living =
                 kind.page(page, KindLookup.filter(parameters.get("status"), parameters.get("cause"), state));
-        return json(page, resources(kind, living.content()), living.totalElements());
+        return json(page, resources(kind, living.content()), living.totalElements(), until);
     }
 
-    private static ServerResponse json(PageRequest page, List<WorkerResource> workers, long total) {
-        return Http.json(new PageResource(workers, PageMetadata.of(page, total)));
+    private static ServerResponse json(PageRequest page, List<WorkerResource> workers, long total, Instant until) {
+        return Http.json(new PageResource(workers, PageMetadata.of(page, total), until));
     }
 
     /**

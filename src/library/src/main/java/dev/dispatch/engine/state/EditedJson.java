@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A state that a person has edited in the console. It finds mistakes that a mapper would silently accept: a mistyped
- * field or constant, or a number that gets rounded.
+ * field or constant, a deleted field that gets a default, or a number that gets rounded.
  */
 final class EditedJson {
     private static final JsonMapper STRICT = JsonMapper.builder()
@@ -87,6 +87,10 @@ final class EditedJson {
                 return loss;
             }
         }
+        String omission = given.isObject() ? findOmission(path, given, kept, former) : null;
+        if (omission != null) {
+            return omission;
+        }
         List<JsonNode> elements =
                 given.isArray() ? former.stream().flatMap(JsonNode::valueStream).toList() : List.of();
         for (int index = 0; given.isArray() && index < given.size(); index++) {
@@ -102,5 +106,18 @@ final class EditedJson {
             }
         }
         return null;
+    }
+
+    /** Finds a deleted field whose default would replace its value. To delete a field can only mean null. */
+    private static @Nullable String findOmission(String path, JsonNode given, JsonNode kept, List<JsonNode> former) {
+        return kept.properties().stream()
+                .filter(field -> !given.has(field.getKey()) && !field.getValue().isNull())
+                .filter(field -> former.stream()
+                        .map(each -> each.get(field.getKey()))
+                        .anyMatch(value -> value != null && !value.equals(field.getValue())))
+                .map(field -> "%s is missing, and would become %s"
+                        .formatted(path.isEmpty() ? field.getKey() : path + "." + field.getKey(), field.getValue()))
+                .findFirst()
+                .orElse(null);
     }
 }

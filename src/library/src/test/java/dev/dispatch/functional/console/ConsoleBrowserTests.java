@@ -54,6 +54,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -452,6 +453,39 @@ class ConsoleBrowserTests {
 
             browser.awaitText("#outcome", "Could not terminate 1 failing worker. 2 match by now.");
             assertThat(devices.stream()).hasSize(2);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "?search=tmp-"})
+    void terminationSparesWorkersThatEnlistWhileItsDialogIsOpen(String query) {
+        enlist("tmp-1", "tmp-2");
+        try (Browser browser = open("/workers/devices" + query)) {
+            browser.awaitText("[data-action=terminate]", "Terminate all 2");
+            browser.click("[data-action=terminate]");
+            enlist("tmp-3", "tmp-4", "tmp-5");
+            browser.awaitText("#matching", "5 workers");
+
+            browser.click("#confirm");
+
+            browser.awaitText("#outcome", "Terminated 2 workers");
+            assertThat(devices.stream().map(Status::name)).containsExactlyInAnyOrder("tmp-3", "tmp-4", "tmp-5");
+        }
+    }
+
+    @Test
+    void doubleClickRunsOneTurn() {
+        enlist("Ada");
+        try (Browser browser = open("/workers/devices/Ada")) {
+            browser.awaitText("#turns", "1 turn");
+
+            browser.doubleClick("[data-action=run]", () -> browser.awaitText("#outcome", "Scheduled a turn"));
+
+            // A request of the second click would still be under way, or answered
+            assertThat(browser.find("#outcome").getText()).startsWith("Scheduled a turn");
+            assertThat(browser.run(
+                            "return performance.getEntries().filter((each) => each.name.endsWith('/run')).length"))
+                    .isEqualTo(1L);
         }
     }
 

@@ -274,6 +274,7 @@ class OperatorApiTests {
             {"step": "draft", "copies": 1.5}              | copies
             {"step": "draft", "copies": 1, "prise": 2}    | it has no field prise
             {"step": "draft", "copies": 1, "draft": 2}    | it has no field draft
+            {"step": "draft"}                             | copies is missing, and would become 0
             {"step": null, "copies": 1}                   | The state has no schedule
             """)
     void editThatWouldLoseSomethingIsRefused(String state, String reason) {
