@@ -1,5 +1,6 @@
 package com.example.billing;
 
+import dev.dispatch.worker.WorkersUnavailableException;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
 import jakarta.persistence.EntityManager;
@@ -76,5 +77,11 @@ class BillingController {
     @ExceptionHandler(DataIntegrityViolationException.class)
     ProblemDetail rolledBack() {
         return ProblemDetail.forStatusAndDetail(HttpStatus.BAD_REQUEST, "The payment violates a constraint");
+    }
+
+    /** For example, an operator has paused the worker, or the database is down. */
+    @ExceptionHandler
+    ProblemDetail retryLater(WorkersUnavailableException e) {
+        return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, e.getMessage());
     }
 }

@@ -29,6 +29,9 @@ class SubscriptionWorker implements Receiver<Subscription, Subscription.Message>
 
     @Override
     public Subscription turn(Subscription subscription, Turn turn) {
+        if (subscription.cancelled()) {
+            return subscription; // "Run now" in the console causes a turn whatever the schedule says
+        }
         Invoice invoice = new Invoice(turn.name(), subscription.renewsAt(), subscription.price());
         // The invoice worker starts if and only if this renewal commits
         invoices.afterTurn(turn).enlist(turn.id(), invoice);

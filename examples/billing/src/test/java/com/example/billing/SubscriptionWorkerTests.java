@@ -63,4 +63,16 @@ class SubscriptionWorkerTests {
 
         assertThat(issued).containsExactly(new Invoice("Ada", START, 900), new Invoice("Ada", START.plus(PERIOD), 900));
     }
+
+    @Test
+    void turnThatAnOperatorRunsDoesNotChargeACancelledSubscription() {
+        subscriptions.pass(Duration.ofDays(1));
+        Subscription cancelled = subscriptions.call("Ada", new Cancellation());
+
+        subscriptions.run("Ada");
+        subscriptions.pass(Duration.ofDays(1));
+
+        assertThat(subscriptions.find("Ada").orElseThrow().state()).isEqualTo(cancelled);
+        assertThat(issued).hasSize(1);
+    }
 }

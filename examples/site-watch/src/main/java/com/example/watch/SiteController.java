@@ -1,5 +1,8 @@
 package com.example.watch;
 
+import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.http.ProblemDetail;
+import dev.dispatch.worker.WorkersUnavailableException;
 import dev.dispatch.worker.Status;
 import java.net.URI;
 import java.util.List;
@@ -41,5 +44,11 @@ class SiteController {
     @DeleteMapping("/sites")
     void forget(@RequestParam String name) {
         sites.forget(name);
+    }
+
+    /** For example, this instance is cut off from the others. */
+    @ExceptionHandler
+    ProblemDetail retryLater(WorkersUnavailableException e) {
+        return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, e.getMessage());
     }
 }

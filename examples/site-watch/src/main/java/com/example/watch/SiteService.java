@@ -7,7 +7,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Keeps the sites in a table. A site has a worker if and only if it has a row, whichever instance is killed when. */
+/** Keeps the sites in a table. A row and its worker are added and removed together, even if an instance is killed. */
 @Service
 class SiteService {
     private final JdbcClient jdbc;
@@ -24,10 +24,15 @@ class SiteService {
         int added = jdbc.sql("INSERT INTO sites (name, url) VALUES (?, ?) ON CONFLICT DO NOTHING")
                 .params(name, url)
                 .update();
-        if (added > 0) {
-            workers.onCommit().put(name, new Site(url, 0, "Not checked yet"));
+        if (added == 0) {
+            if (workers.find(name).isPresent()) {
+                return false;
+            }
+            // An operator has terminated the worker in the console, which leaves its row
+            jdbc.sql("UPDATE sites SET url = ? WHERE name = ?").params(url, name).update();
         }
-        return added > 0;
+        workers.onCommit().put(name, new Site(url, 0, "Not checked yet"));
+        return true;
     }
 
     @Transactional

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.http.MediaType;
 import org.springframework.web.client.HttpClientErrorException;
+import org.springframework.web.client.HttpServerErrorException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 
@@ -75,6 +77,13 @@ class ExampleScriptIT {
                 .isGreaterThan(900_000));
         assertThatThrownBy(() -> post("/subscriptions/Alice/payments?id=negative&cents=-5"))
                 .isInstanceOf(HttpClientErrorException.BadRequest.class);
+        act("subscriptions", "pause", "Alice");
+        assertThatThrownBy(() -> RestClient.create()
+                        .delete()
+                        .uri(url("/subscriptions/Alice"))
+                        .retrieve()
+                        .toBodilessEntity())
+                .isInstanceOf(HttpServerErrorException.ServiceUnavailable.class);
         stop(script, instances);
 
         Program again = start("billing");
@@ -97,6 +106,16 @@ class ExampleScriptIT {
         eventually(() -> assertThat(get("/sites").<List<String>>read("$[?(@.state.failures >= 3)].name"))
                 .hasSize(3)
                 .allMatch(name -> name.startsWith("Port " + (port + 2))));
+
+        String watch = "/sites?name=Own&url=" + url("/");
+        post(watch);
+        eventually(
+                () -> assertThat(get("/sites").<List<String>>read("$[*].name")).contains("Own"));
+        assertThatThrownBy(() -> post(watch)).isInstanceOf(HttpClientErrorException.Conflict.class);
+        act("sites", "terminate", "Own");
+        post(watch);
+        eventually(
+                () -> assertThat(get("/sites").<List<String>>read("$[*].name")).contains("Own"));
         stop(script, instances);
     }
 
@@ -187,6 +206,17 @@ class ExampleScriptIT {
 
     private void post(String path) {
         RestClient.create().post().uri(url(path)).retrieve().toBodilessEntity();
+    }
+
+    /** Applies an action of the console to a worker. */
+    private void act(String kind, String action, String name) {
+        RestClient.create()
+                .post()
+                .uri(url("/dispatch/api/workers/%s/%s".formatted(kind, action)))
+                .contentType(MediaType.APPLICATION_JSON)
+                .body("{\"names\": [\"%s\"]}".formatted(name))
+                .retrieve()
+                .toBodilessEntity();
     }
 
     private String url(String path) {

@@ -1,0 +1,92 @@
+package dev.dispatch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.dispatch.testing.Browser;
+import dev.dispatch.testing.NeedsBrowser;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The page of the example Site watch in a real browser, with a stub of its routes. */
+@NeedsBrowser
+class SiteWatchPageTests {
+    private static final Path PAGE = Path.of("examples/site-watch/src/main/resources/static/index.html");
+    private static final String SITE = """
+            {"name": "%s", "instance": "one", "state": {"failures": 0, "answer": "Status 200"}}""";
+
+    private final Set<String> sites = new ConcurrentSkipListSet<>(List.of("Blog", "Mail", "Shop"));
+    private final HttpServer server;
+    private final Browser browser;
+
+    SiteWatchPageTests() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> answer(exchange, "text/html", Files.readString(PAGE)));
+        server.createContext("/sites", exchange -> {
+            if (exchange.getRequestMethod().equals("DELETE")) {
+                sites.remove(exchange.getRequestURI().getQuery().replace("name=", ""));
+            }
+            String all = sites.stream().map(SITE::formatted).collect(Collectors.joining(",", "[", "]"));
+            answer(exchange, "application/json", all);
+        });
+        server.start();
+        browser = Browser.open(server.getAddress().getPort());
+        browser.visit("/");
+    }
+
+    private static void answer(HttpExchange exchange, String type, String body) throws IOException {
+        try (exchange) {
+            exchange.getResponseHeaders().add("Content-Type", type);
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(body.getBytes(UTF_8));
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        browser.close();
+        server.stop(0);
+    }
+
+    @Test
+    void doubleClickForgetsOneSite() {
+        browser.doubleClick("[data-name=Blog] button", () -> browser.awaitNone("[data-name=Blog]"));
+
+        browser.click("[data-name=Shop] button");
+        browser.awaitNone("[data-name=Shop]");
+        assertThat(sites).containsExactly("Mail");
+    }
+
+    @Test
+    void refreshKeepsTheFocus() {
+        browser.find("[data-name=Mail] button").sendKeys("x");
+
+        sites.remove("Blog");
+        sites.add("Chat");
+
+        browser.awaitText("tbody tr:first-child", "Chat");
+        assertThat(browser.shows("[data-name=Mail] button:focus")).isTrue();
+    }
+
+    @Test
+    void pageSaysThatItsResultsAreOldWhileItsInstanceDoesNotAnswer() {
+        browser.awaitText("tbody", "Status 200");
+
+        browser.block("*/sites");
+        browser.awaitText("[role=status]", "This instance does not answer. These results are from ");
+
+        browser.block("nothing");
+        browser.find("[role=status]:empty");
+    }
+}
