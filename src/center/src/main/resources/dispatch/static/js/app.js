@@ -2,6 +2,9 @@
 import { start } from "./updates.js";
 import "./view.js";
 import "./heroes-table.js";
+import "./selection.js";
+import "./focus.js";
+import "./double-click.js";
 import "./curl.js";
 import "./message.js";
 import "./dialogs.js";

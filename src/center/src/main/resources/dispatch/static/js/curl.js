@@ -1,12 +1,10 @@
-/* The curl commands beside the buttons: fills in the typed name, the selected rows and the number. */
+/* The curl commands beside the buttons: fills in the typed name, the selected heroes and the typed number. */
 import { servingOrigin } from "./centers.js";
+import { selectedPaths } from "./selection.js";
 
 /** Placeholders in the commands that the page is rendered with. */
 const HERO = "/heroes/NAME";
 const DEFAULT_COUNT = "1000";
-
-let hero = HERO;
-let count = DEFAULT_COUNT;
 
 function quote(text) {
   return `'${text.replaceAll("'", "'\\''")}'`;
@@ -25,28 +23,13 @@ function fill(kind, placeholder, values) {
 
 function fillAll() {
   const name = document.getElementById("new-name")?.value.trim();
-  const selected = document.querySelectorAll("#heroes tr:has(input[form=terminations]:checked)");
+  const count = document.querySelector("input[name=count]:valid")?.value;
   fill("create", "'{}'", name ? [quote(JSON.stringify({ name }))] : []);
-  fill("row", HERO, [hero]);
-  fill("chosen", HERO, [...selected].map((row) => row.id));
+  fill("chosen", HERO, selectedPaths());
   // with the space, because the port also follows a colon
-  fill("count", `: ${DEFAULT_COUNT}`, [`: ${count}`]);
+  fill("count", `: ${DEFAULT_COUNT}`, count ? [`: ${count}`] : []);
 }
 
-// the button under the pointer or with the focus decides which hero, and how many
-for (const type of ["pointerover", "focusin"]) {
-  document.addEventListener(type, ({ target }) => {
-    const button = target.closest("#heroes button[name=hero], button[name=count]");
-    if (button?.name === "hero") hero = button.closest("tr").id;
-    if (button?.name === "count") count = button.value;
-    if (button) fillAll();
-  });
-}
-
-document.addEventListener("input", ({ target }) => {
-  if (!target.matches("input[name=count]")) return;
-  count = target.validity.valid ? target.value : DEFAULT_COUNT;
-  fillAll();
-});
+document.addEventListener("input", ({ target }) => target.matches("input[name=count]") && fillAll());
 
 document.addEventListener("toggle", ({ target }) => target.matches("[popover]") && fillAll(), true);

@@ -1,4 +1,4 @@
-/* The table of superheroes: holds rows under the pointer in place, keeps the selection, and counts seconds down. */
+/* The table of superheroes: holds rows under the pointer in place, and counts seconds down. */
 import { announce, refresh } from "./updates.js";
 
 const MAX_HOLD = 15000;
@@ -18,20 +18,6 @@ document.addEventListener("dispatch:view", () => {
   held = false;
   viewChanged = true;
 });
-
-/** Shows the number of selected rows in the dialog, and disables its button without a selection. */
-function countSelected() {
-  const selected = document.querySelectorAll("#heroes input[form=terminations]:checked").length;
-  document.querySelectorAll("[data-count-of=terminations]").forEach((place) => {
-    const text = selected === 1 ? "1 superhero" : `${selected} superheroes`;
-    if (place.textContent !== text) place.textContent = text;
-  });
-  document.querySelectorAll("[popovertarget=terminate-chosen]:not([popovertargetaction])").forEach((button) => {
-    button.disabled = selected === 0;
-  });
-}
-
-document.addEventListener("change", (event) => event.target.matches("#heroes input[type=checkbox]") && countSelected());
 
 function rowIds(content) {
   return [...content.querySelectorAll("tbody tr")].map((row) => row.id).join("\n");
@@ -74,6 +60,7 @@ function markGone(content) {
     row.querySelector(".fate")?.remove();
     row.querySelector("th").append(" ", Object.assign(document.createElement("span"), { className: "fate", textContent: text }));
     row.classList.replace("ending", "gone") || row.classList.add("gone");
+    if (row.contains(document.activeElement)) row.querySelector("a").focus({ preventScroll: true });
     row.querySelectorAll("button, input").forEach((control) => (control.disabled = true));
   }
 }
@@ -94,7 +81,6 @@ function updateActions(content) {
 function hold(event) {
   event.preventDefault();
   event.detail.contents.forEach(updateActions);
-  countSelected();
   held = true;
   showHeld();
 }
@@ -171,12 +157,9 @@ function setClock(estimate) {
 document.addEventListener("turbo:load", () => {
   setClock(Date.parse(clockOfPage().content) - performance.now());
   countDown();
-  countSelected();
 });
 document.addEventListener("turbo:morph-element", (event) => {
-  if (event.target.id !== "heroes") return;
-  countDown();
-  countSelected();
+  if (event.target.id === "heroes") countDown();
 });
 // more often than once a second, so that no second is shown late or skipped
 setInterval(() => {

@@ -12,7 +12,8 @@ const FLOATING = "main:has([data-topic]) > #message";
 /** Form submissions without a response. */
 const pending = new Set();
 let hideTimer;
-let formSent = false;
+/** The form whose response the page awaits. */
+let sentForm = null;
 
 export function showMessage(text) {
   const message = Object.assign(document.createElement("p"), { id: "message", className: "failure", textContent: text });
@@ -49,7 +50,7 @@ document.addEventListener("keydown", ({ key }) => {
 
 document.addEventListener("turbo:submit-start", (event) => {
   pending.add(event.detail.formSubmission);
-  formSent = true;
+  sentForm = event.target;
 });
 
 document.addEventListener("turbo:submit-end", (event) => {
@@ -82,10 +83,15 @@ document.addEventListener("turbo:load", () => {
   if (message?.matches(`${FLOATING}.success:not([data-leaving])`)) {
     hideTimer = setTimeout(() => message.isConnected && hide(), (message.dataset.seconds ?? CONFIRMATION_SECONDS) * 1000);
   }
-  if (formSent && document.activeElement === document.body) {
+  if (sentForm && document.activeElement === document.body) {
     (message?.querySelector("button") ?? document.getElementById("main")).focus({ preventScroll: true });
   }
-  formSent = false;
+  sentForm = null;
+});
+
+// a half-typed name survives other actions and the event filter
+document.addEventListener("turbo:before-morph-element", (event) => {
+  if (event.target.id === "new-name" && event.target.form !== sentForm) event.preventDefault();
 });
 
 // a name that was typed before the login is kept

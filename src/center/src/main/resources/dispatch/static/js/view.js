@@ -58,6 +58,7 @@ function pushView(query) {
   history.replaceState(state, "");
   history.pushState(state, "", `/${query}`);
   showView(query);
+  if (heroes().getBoundingClientRect().top < 0) heroes().scrollIntoView();
 }
 
 document.addEventListener("input", (event) => {

@@ -8,8 +8,8 @@ import org.springframework.util.StringUtils;
 /**
  * An audit entry: who did what through which center.
  *
- * <p>{@link Action} lists the types of entries. A termination in the browser has only the entry
- * {@code TERMINATION_PLANNED}, because the user can still undo it.
+ * <p>{@link Action} lists the types of entries. A termination in the browser has the entry {@code TERMINATION_PLANNED},
+ * and then {@code TERMINATION_UNDONE} or {@code TERMINATED}.
  *
  * @param user the name of the user; "nobody" without a login
  * @param address where the request came from: the IP address of a client, or of a proxy that is not trusted

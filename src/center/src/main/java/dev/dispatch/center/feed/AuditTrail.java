@@ -3,7 +3,9 @@ package dev.dispatch.center.feed;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.cluster.TaskFailures;
 import dev.dispatch.center.feed.AuditEntry.Outcome;
+import dev.dispatch.center.superhero.registry.Termination;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -33,8 +35,10 @@ public class AuditTrail implements AuditEventRepository {
 
     private final EventLog<AuditEntry> changes;
     private final EventLog<AuditEntry> failures;
+    private final InstantSource clock;
 
-    AuditTrail(HazelcastInstance hazelcast, TaskFailures tasks) {
+    AuditTrail(HazelcastInstance hazelcast, InstantSource clock, TaskFailures tasks) {
+        this.clock = clock;
         this.changes = new EventLog<>(hazelcast, CHANGES, "audit", tasks);
         this.failures = new EventLog<>(hazelcast, FAILURES, "audit", tasks);
     }
@@ -54,6 +58,18 @@ public class AuditTrail implements AuditEventRepository {
                 .addKeyValue("dispatch.subject", entry.subject())
                 .log(entry.text());
         (entry.outcome() == Outcome.FAILURE ? failures : changes).add(entry);
+    }
+
+    @EventListener
+    void on(Termination.Executed plan) {
+        add(new AuditEntry(
+                clock.instant(),
+                plan.requester().user(),
+                AuditEntry.Action.TERMINATED,
+                Outcome.SUCCESS,
+                plan.description(),
+                plan.requester().address(),
+                plan.center()));
     }
 
     /** Does nothing: only {@link AuditEntry entries} of users belong here. */

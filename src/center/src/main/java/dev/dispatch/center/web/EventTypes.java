@@ -1,30 +1,31 @@
 package dev.dispatch.center.web;
 
-import dev.dispatch.center.feed.FeedEvent;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.springframework.util.StringUtils;
 
 /** Converts sets of event types from and to comma-separated parameters. The empty set means all types. */
 public final class EventTypes {
     private EventTypes() {}
 
     /** Returns the types of a list; the {@link IllegalArgumentException} for an unknown type lists the allowed ones. */
-    public static Set<FeedEvent.Type> parse(String list) {
-        return list.isEmpty()
-                ? Set.of()
-                : Arrays.stream(list.split(",", -1)).map(EventTypes::type).collect(Collectors.toUnmodifiableSet());
+    public static <T extends Enum<T>> Set<T> parse(String list, Class<T> types) {
+        return Arrays.stream(StringUtils.tokenizeToStringArray(list, ","))
+                .map(name -> type(name, EnumSet.allOf(types)))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     public static <T extends Enum<T>> String join(Set<T> types) {
         return types.stream().sorted().map(Enum::name).collect(Collectors.joining(","));
     }
 
-    private static FeedEvent.Type type(String name) {
-        return Arrays.stream(FeedEvent.Type.values())
+    private static <T extends Enum<T>> T type(String name, Set<T> allowed) {
+        return allowed.stream()
                 .filter(type -> type.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "Unknown event type '%s'; allowed: %s".formatted(name, join(Set.of(FeedEvent.Type.values())))));
+                        "Unknown event type '%s'; allowed: %s".formatted(name, join(allowed))));
     }
 }

@@ -85,7 +85,7 @@ public record HeroView(
                         ? number(parameters, "number", 1) - 1
                         : number(parameters, "page", DEFAULT.page),
                 number(parameters, "size", DEFAULT.size),
-                EventTypes.parse(parameters.getOrDefault("events", "")));
+                EventTypes.parse(parameters.getOrDefault("events", ""), FeedEvent.Type.class));
     }
 
     private static int number(Map<String, String> parameters, String name, int ifMissing) {

@@ -5,6 +5,9 @@ import dev.dispatch.center.feed.AuditEntry;
 import dev.dispatch.center.feed.AuditEntry.Action;
 import dev.dispatch.center.feed.AuditEntry.Outcome;
 import dev.dispatch.center.feed.AuditTrail;
+import dev.dispatch.center.settings.CountFormat;
+import dev.dispatch.center.superhero.registry.Batches;
+import dev.dispatch.center.superhero.registry.Termination;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.worker.InsufficientMemoryException;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -104,6 +107,21 @@ public class RequestAuditor {
             add(action, changed);
         }
         return result;
+    }
+
+    /**
+     * Runs a batch, and adds its entry as soon as it has begun, because it then goes on even if this center crashes. A
+     * repeated request adds no entry.
+     */
+    public int enlistBatch(Batches batches, int count, @Nullable String idempotencyKey) {
+        String heroes = CountFormat.superheroes(count);
+        Runnable onBegin = () -> add(Action.ENLISTED, heroes);
+        return change(Action.ENLISTED, heroes, () -> batches.enlist(count, idempotencyKey, onBegin), done -> null);
+    }
+
+    /** The current user, for an entry that follows after the request; null without a password. */
+    public Termination.@Nullable Requester requester() {
+        return enabled ? new Termination.Requester(printable(user()), printable(current.getRemoteAddr())) : null;
     }
 
     private void add(String user, Action action, Outcome outcome, String subject, String details) {

@@ -29,8 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
@@ -60,11 +60,17 @@ record FormController(
         HttpServletRequest request) {
     private static final MediaType STREAM = MediaType.parseMediaType("text/vnd.turbo-stream.html");
 
-    /** Creates one superhero, or {@code count} superheroes with generated names. */
+    /**
+     * Creates one superhero, or {@code count} superheroes with generated names.
+     *
+     * @param key differs in each rendering of the page, so a form that the browser sends twice creates one batch
+     */
     @PostMapping("/heroes")
     ResponseEntity<Void> create(
-            @RequestParam(defaultValue = "") String name, @RequestParam(defaultValue = "") String count) {
-        return redirect(() -> enlist(Workers.normalize(name), count.strip()), name);
+            @RequestParam(defaultValue = "") String name,
+            @RequestParam(defaultValue = "") String count,
+            @RequestParam(required = false) @Nullable String key) {
+        return redirect(() -> enlist(Workers.normalize(name), count.strip(), key), name);
     }
 
     /**
@@ -178,7 +184,7 @@ record FormController(
         return terminations.mayStillTerminate(id) ? FormResult.UNDONE_BUT_PLANNED : FormResult.UNDONE;
     }
 
-    private FlashMessage enlist(String name, String count) {
+    private FlashMessage enlist(String name, String count, @Nullable String key) {
         if (count.isEmpty()) {
             Status<Superhero> hero = audit.change(
                     Action.ENLISTED,
@@ -190,12 +196,7 @@ record FormController(
         if (!name.isEmpty()) {
             throw new IllegalArgumentException("Enter a name or a number, not both");
         }
-        int requested = number(count);
-        int enlisted = audit.change(
-                Action.ENLISTED,
-                CountFormat.superheroes(requested),
-                () -> batches.enlist(requested),
-                made -> CountFormat.superheroes(made));
+        int enlisted = audit.enlistBatch(batches, number(count), key);
         return new FlashMessage(FormResult.ENLISTED, CountFormat.superheroes(enlisted));
     }
 
@@ -212,15 +213,17 @@ record FormController(
 
     private FlashMessage plan(Selection selection) {
         String single = selection.names().size() == 1 ? selection.names().get(0) : null;
-        Function<Termination, String> subject = plan -> single == null ? CountFormat.superheroes(plan.count()) : single;
         Optional<Termination> planned = audit.change(
                 Action.TERMINATION_PLANNED,
                 single == null ? "some superheroes" : single,
-                () -> terminations.plan(selection),
-                result -> result.map(plan -> "%s (plan %s)".formatted(subject.apply(plan), plan.id()))
-                        .orElse(null));
+                () -> terminations.plan(selection, audit.requester()),
+                result -> result.map(plan -> plan.describe(plan.count())).orElse(null));
         planned.ifPresent(plan -> changes.announceIfFewHeroes());
-        return planned.map(plan -> new FlashMessage(FormResult.TERMINATING, subject.apply(plan), plan.id(), ""))
+        return planned.map(plan -> new FlashMessage(
+                        FormResult.TERMINATING,
+                        single == null ? CountFormat.superheroes(plan.count()) : single,
+                        plan.id(),
+                        ""))
                 .orElseGet(() -> single == null
                         ? new FlashMessage(FormResult.NONE_SELECTED, "")
                         : new FlashMessage(FormResult.NO_SUCH_HERO, single));

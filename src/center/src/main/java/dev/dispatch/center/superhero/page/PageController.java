@@ -4,6 +4,7 @@ import dev.dispatch.center.feed.AuditEntry.Action;
 import dev.dispatch.center.feed.AuditTrail;
 import dev.dispatch.center.web.BadRequest;
 import dev.dispatch.center.web.Cookies;
+import dev.dispatch.center.web.EventTypes;
 import dev.dispatch.center.web.FlashMessage;
 import dev.dispatch.center.web.HeroView;
 import dev.dispatch.center.web.Page;
@@ -11,6 +12,7 @@ import dev.dispatch.worker.WorkersUnavailableException;
 import java.security.Principal;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.security.web.csrf.CsrfToken;
@@ -35,6 +37,7 @@ record PageController(Sections sections, AuditTrail trail, Cookies cookies) {
     String index(@RequestParam Map<String, String> parameters, Model model) {
         HeroView view = BadRequest.ifInvalid(() -> HeroView.of(parameters));
         model.addAttribute("view", view);
+        model.addAttribute("formKey", UUID.randomUUID());
         for (Section common : Section.COMMON) {
             model.addAllAttributes(sections.model(common));
         }
@@ -75,14 +78,15 @@ record PageController(Sections sections, AuditTrail trail, Cookies cookies) {
 
     /** Shows who did what, to users only. Without a password there are no users. */
     @GetMapping("/audit")
-    String audit(@RequestParam(defaultValue = "") Set<Action> events, @Nullable Principal user, Model model) {
+    String audit(@RequestParam(defaultValue = "") String events, @Nullable Principal user, Model model) {
         if (user == null) {
             throw new ResponseStatusException(HttpStatus.NOT_FOUND, "Without a password there is no audit trail.");
         }
+        Set<Action> shown = BadRequest.ifInvalid(() -> EventTypes.parse(events, Action.class));
         model.addAttribute("fn", new TemplateFunctions());
-        model.addAttribute("eventFilters", EventFilter.ofAuditTrail(events));
+        model.addAttribute("eventFilters", EventFilter.ofAuditTrail(shown));
         model.addAttribute(
-                "entries", trail.latest(entry -> events.isEmpty() || events.contains(entry.action()), AUDIT_ENTRIES));
+                "entries", trail.latest(entry -> shown.isEmpty() || shown.contains(entry.action()), AUDIT_ENTRIES));
         return "audit";
     }
 

@@ -59,7 +59,7 @@ public record Section(
         }
         Map<String, String> query = HeroView.parameters(parts.length == 1 ? "" : parts[1]);
         return switch (parts[0]) {
-            case "/topic/events" -> events(EventTypes.parse(query.getOrDefault("type", "")));
+            case "/topic/events" -> events(EventTypes.parse(query.getOrDefault("type", ""), FeedEvent.Type.class));
             case "/topic/heroes" -> heroes(HeroView.of(query));
             case "/topic/hero" -> hero(query.getOrDefault("name", ""));
             default ->

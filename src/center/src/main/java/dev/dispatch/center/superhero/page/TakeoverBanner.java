@@ -51,8 +51,7 @@ record TakeoverBanner(String reason, String text, List<String> cities) {
             case CRASH -> from + " was lost";
             case LEAVE -> from + " left";
             case DRAIN -> from + " was drained";
-            case REBALANCE -> to + " joined";
-
+            case REBALANCE -> to + " took its share"; // after a join or a resume
             case OTHER -> "";
         };
     }

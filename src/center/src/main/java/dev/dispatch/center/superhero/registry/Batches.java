@@ -41,7 +41,7 @@ public class Batches {
 
     /** Enlists a batch without an idempotency key. */
     public int enlist(int count) {
-        return enlist(count, null);
+        return enlist(count, null, () -> {});
     }
 
     /**
@@ -50,9 +50,10 @@ public class Batches {
      * until a minute after its end or the last such request.
      *
      * @param idempotencyKey null if the caller will not repeat the request
+     * @param onBegin runs when a new batch has begun, and not for a repeated request
      * @throws InsufficientMemoryException if the heroes would probably not fit into the memory of the cluster
      */
-    public int enlist(int count, @Nullable String idempotencyKey) {
+    public int enlist(int count, @Nullable String idempotencyKey, Runnable onBegin) {
         if (count < 1 || count > MAX_COUNT) {
             throw new IllegalArgumentException("count must be 1 to %s, not %s"
                     .formatted(CountFormat.number(MAX_COUNT), CountFormat.number(count)));
@@ -63,8 +64,10 @@ public class Batches {
                 : UUID.nameUUIDFromBytes((idempotencyKey + ":" + count).getBytes(StandardCharsets.UTF_8));
         if (!renew(id.toString())) {
             requireMemory(count);
-            batches.enlist(
-                    id.toString(), Batch.of(UUID.randomUUID().getLeastSignificantBits(), count, clock.instant()));
+            Batch batch = Batch.of(UUID.randomUUID().getLeastSignificantBits(), count, clock.instant());
+            if (batches.enlist(id.toString(), batch)) {
+                onBegin.run();
+            }
         }
         await(id.toString(), count);
         return count;

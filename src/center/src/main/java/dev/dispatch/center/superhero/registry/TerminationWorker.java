@@ -32,7 +32,7 @@ record TerminationWorker(
         switch (plan.step()) {
             case PLANNED -> turn.next(Duration.ZERO);
             case BEGUN -> {
-                terminate(plan);
+                report(plan, terminate(plan));
                 turn.finish();
             }
             case UNDONE -> turn.finish();
@@ -47,11 +47,19 @@ record TerminationWorker(
                 plan.step() == Termination.Step.UNDONE ? plan.dueAt().plus(Terminations.GRACE) : plan.dueAt());
     }
 
-    private void terminate(Termination plan) {
+    /** A turn that repeats after a crash may find no heroes left, and then reports nothing. */
+    private void report(Termination plan, int terminated) {
+        Termination.Requester requester = plan.requester();
+        if (requester != null && terminated > 0) {
+            events.publishEvent(new Termination.Executed(requester, plan.describe(terminated), instances.ownName()));
+        }
+    }
+
+    /** Returns how many heroes have ended. */
+    private int terminate(Termination plan) {
         String search = plan.selection().search();
         if (search != null) {
-            registry.terminateAll(WorkerQuery.all().nameContains(search).enlistedBefore(plan.enlistedBefore()));
-            return;
+            return registry.terminateAll(WorkerQuery.all().nameContains(search).enlistedBefore(plan.enlistedBefore()));
         }
         List<String> names = plan.selection().names();
         boolean isFew = names.size() <= MAX_SINGLE_EVENTS;
@@ -66,5 +74,6 @@ record TerminationWorker(
         if (!isFew && terminated > 0) {
             events.publishEvent(new HeroEvent.BatchTerminated(terminated, instances.ownName()));
         }
+        return terminated;
     }
 }

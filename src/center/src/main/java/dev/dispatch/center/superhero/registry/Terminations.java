@@ -15,6 +15,7 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
@@ -52,7 +53,7 @@ public class Terminations {
      * @return empty if no heroes are selected
      * @throws IllegalArgumentException if more than {@link #MAX_NAMES} names are selected
      */
-    public Optional<Termination> plan(Selection chosen) {
+    public Optional<Termination> plan(Selection chosen, Termination.@Nullable Requester requester) {
         if (chosen.names().size() > MAX_NAMES) {
             throw new IllegalArgumentException("At most %d can be chosen by name, not %d"
                     .formatted(MAX_NAMES, chosen.names().size()));
@@ -74,7 +75,8 @@ public class Terminations {
                 Math.toIntExact(count),
                 until,
                 clock.instant().plus(GRACE),
-                Step.PLANNED);
+                Step.PLANNED,
+                requester);
         plans.enlist(plan.id().toString(), plan);
         return Optional.of(plan);
     }

@@ -64,7 +64,7 @@ record ClusterApiController(
     List<FeedEvent> events(
             @RequestParam(defaultValue = "100") @Min(1) @Max(EventFeed.CAPACITY) int limit,
             @Parameter(hidden = true) @RequestParam(defaultValue = "") String type) {
-        return feed.latest(limit, BadRequest.ifInvalid(() -> EventTypes.parse(type)));
+        return feed.latest(limit, BadRequest.ifInvalid(() -> EventTypes.parse(type, FeedEvent.Type.class)));
     }
 
     @Operation(tags = "Centers", summary = "List all centers, oldest first")

@@ -91,11 +91,7 @@ record HeroesApiController(HeroRegistry registry, Batches batches, Centers cente
             throw new ResponseStatusException(
                     HttpStatus.BAD_REQUEST, "%s must have 1 to %d characters".formatted(IDEMPOTENCY_KEY, MAX_KEY));
         }
-        return new Enlisted(audit.change(
-                Action.ENLISTED,
-                CountFormat.superheroes(body.count()),
-                () -> batches.enlist(body.count(), key),
-                count -> CountFormat.superheroes(count)));
+        return new Enlisted(audit.enlistBatch(batches, body.count(), key));
     }
 
     @Operation(
@@ -154,7 +150,6 @@ record HeroesApiController(HeroRegistry registry, Batches batches, Centers cente
             in = QUERY,
             name = "search",
             description = "Part of the name, case-insensitive",
-            example = "Agent",
             schema = @Schema(type = "string", minLength = 1, maxLength = HeroRegistry.MAX_NAME, pattern = "\\S"))
     @Parameter(
             in = QUERY,

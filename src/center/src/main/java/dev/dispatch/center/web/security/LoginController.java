@@ -22,9 +22,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.security.oauth2.client.autoconfigure.OAuth2ClientProperties;
+import org.springframework.context.event.EventListener;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.authentication.event.AuthenticationFailureBadCredentialsEvent;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.core.AuthenticationException;
 import org.springframework.security.oauth2.core.OAuth2AuthenticationException;
@@ -123,8 +126,15 @@ record LoginController(
         seeOther(response, returnTo(request));
     }
 
+    /** Covers the login form and HTTP Basic. A wrong token is only a refused request, because tokens expire. */
+    @EventListener
+    void auditWrongPassword(AuthenticationFailureBadCredentialsEvent failure) {
+        if (failure.getAuthentication() instanceof UsernamePasswordAuthenticationToken login) {
+            audit.addFailure(Action.LOGIN_FAILED, "as '%s'".formatted(login.getName()));
+        }
+    }
+
     void failed(HttpServletRequest request, HttpServletResponse response, AuthenticationException failure) {
-        audit.addFailure(Action.LOGIN_FAILED, "as '%s'".formatted(request.getParameter("username")));
         showLogin(response, Reason.WRONG, returnTo(request), request.getParameter("typed"));
     }
 

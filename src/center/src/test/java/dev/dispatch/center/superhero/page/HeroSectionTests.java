@@ -41,7 +41,7 @@ record HeroSectionTests(TemplateRenderer templates, HeroRegistry registry, Termi
     @Test
     void plannedTerminationOffersUndo() {
         Status<Superhero> hero = registry.enlist("Isaac");
-        var plan = terminations.plan(Selection.named(List.of("Isaac"))).orElseThrow();
+        var plan = terminations.plan(Selection.named(List.of("Isaac")), null).orElseThrow();
 
         terminations.undo(plan.id());
         String section = render(new HeroDetails("Isaac", hero.state(), hero, null, List.of(), plan));

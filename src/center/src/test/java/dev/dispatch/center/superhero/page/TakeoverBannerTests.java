@@ -14,7 +14,7 @@ class TakeoverBannerTests {
     @CsvSource(delimiter = '|', textBlock = """
             Capitol | Gotham,Metropolis | 33   | 600 | CRASH     | true  | Capitol was lost. 33 superheroes moved from Capitol to Gotham and Metropolis, none lost. They resumed at most 0.6 s late.
             Capitol | Gotham            | 1    | 600 | LEAVE     | false | Capitol left. 1 superhero moved from Capitol to Gotham. It resumed at most 0.6 s late.
-            A,B,C   | D                 | 1000 | 600 | REBALANCE | true  | D joined. 1,000 superheroes moved from A, B and C to D, none lost. They resumed at most 0.6 s late.
+            A,B,C   | D                 | 1000 | 600 | REBALANCE | true  | D took its share. 1,000 superheroes moved from A, B and C to D, none lost. They resumed at most 0.6 s late.
             A       | B                 | 2    | 0   | LEAVE     | false | A left. 2 superheroes moved from A to B. They resumed on time.
             A       | B                 | 2    | 12  | LEAVE     | false | A left. 2 superheroes moved from A to B. They resumed at most 0.1 s late.
             """)

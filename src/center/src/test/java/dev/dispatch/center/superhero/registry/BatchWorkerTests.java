@@ -115,13 +115,13 @@ class BatchWorkerTests {
         Batches requests = new Batches(running, member, batches.clock());
 
         for (int request = 0; request < 3; request++) {
-            requests.enlist(10, "key");
+            requests.enlist(10, "key", () -> {});
             batches.pass(Duration.ofSeconds(50));
         }
         assertThat(count()).isEqualTo(10);
 
         batches.pass(Duration.ofSeconds(10));
-        requests.enlist(10, "key");
+        requests.enlist(10, "key", () -> {});
         assertThat(count()).isEqualTo(20);
     }
 

@@ -24,12 +24,12 @@ record BatchesTests(Batches batches, HeroRegistry registry, EventFeed feed) {
     void sameKeyAndCountAreOneBatch() {
         String key = UUID.randomUUID().toString();
 
-        assertThat(batches.enlist(300, key)).isEqualTo(300);
-        assertThat(batches.enlist(300, key)).isEqualTo(300);
+        assertThat(batches.enlist(300, key, () -> {})).isEqualTo(300);
+        assertThat(batches.enlist(300, key, () -> {})).isEqualTo(300);
         assertThat(registry.count()).isEqualTo(300);
 
-        batches.enlist(300, "other " + key);
-        batches.enlist(200, key);
+        batches.enlist(300, "other " + key, () -> {});
+        batches.enlist(200, key, () -> {});
         batches.enlist(200);
         batches.enlist(200);
         assertThat(registry.count()).isEqualTo(1_200);
@@ -41,7 +41,7 @@ record BatchesTests(Batches batches, HeroRegistry registry, EventFeed feed) {
         CompletableFuture<Integer> start = new CompletableFuture<>();
         List<CompletableFuture<Long>> counts = Stream.generate(() -> start.thenApplyAsync(
                         count -> {
-                            batches.enlist(count, key);
+                            batches.enlist(count, key, () -> {});
                             return registry.count();
                         },
                         task -> new Thread(task).start()))
@@ -61,9 +61,9 @@ record BatchesTests(Batches batches, HeroRegistry registry, EventFeed feed) {
     void keysOf128CharactersDifferByTheirLastOne() {
         String start = UUID.randomUUID() + "k".repeat(91);
 
-        batches.enlist(5, start + "a");
-        batches.enlist(5, start + "a");
-        batches.enlist(5, start + "b");
+        batches.enlist(5, start + "a", () -> {});
+        batches.enlist(5, start + "a", () -> {});
+        batches.enlist(5, start + "b", () -> {});
 
         assertThat(registry.count()).isEqualTo(10);
     }

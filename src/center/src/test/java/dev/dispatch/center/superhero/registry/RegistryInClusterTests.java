@@ -48,11 +48,11 @@ class RegistryInClusterTests {
 
     @Test
     void batchThatIsRepeatedAfterACrashEnlistsNobodyTwice() {
-        gotham.bean(Batches.class).enlist(300, "key");
+        gotham.bean(Batches.class).enlist(300, "key", () -> {});
 
         gotham.crash();
         cluster.awaitSettled();
-        metropolis.bean(Batches.class).enlist(300, "key");
+        metropolis.bean(Batches.class).enlist(300, "key", () -> {});
 
         assertThat(metropolis.registry().count()).isEqualTo(300);
     }
@@ -100,6 +100,8 @@ class RegistryInClusterTests {
     }
 
     private Termination plan(List<String> names) {
-        return gotham.bean(Terminations.class).plan(Selection.named(names)).orElseThrow();
+        return gotham.bean(Terminations.class)
+                .plan(Selection.named(names), null)
+                .orElseThrow();
     }
 }

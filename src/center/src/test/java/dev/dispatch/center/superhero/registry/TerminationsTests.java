@@ -81,7 +81,7 @@ class TerminationsTests {
     @Test
     void namesakeThatEnlistsAfterThePlanIsSpared() {
         plan("Batman");
-        assertThat(terminations.plan(Selection.matching("bat"))).isPresent();
+        assertThat(terminations.plan(Selection.matching("bat"), null)).isPresent();
         heroes.pass(Duration.ofSeconds(1));
 
         registry.terminate("Batman");
@@ -104,7 +104,7 @@ class TerminationsTests {
 
     @Test
     void searchIgnoresCaseAndMarksTheHeroesThatItEnds() {
-        Termination plan = terminations.plan(Selection.matching("bAt")).orElseThrow();
+        Termination plan = terminations.plan(Selection.matching("bAt"), null).orElseThrow();
 
         assertThat(plan.count()).isEqualTo(4);
         assertThat(heroes.stream().filter(hero -> !plan.includes(hero)).map(Status::name))
@@ -118,7 +118,7 @@ class TerminationsTests {
     void undoTellsWhetherAnotherPlanMayStillEndItsHeroes() {
         Termination batman = plan("Batman");
         Termination robin = plan("Robin");
-        assertThat(terminations.plan(Selection.matching("bat"))).isPresent();
+        assertThat(terminations.plan(Selection.matching("bat"), null)).isPresent();
 
         terminations.undo(batman.id());
         terminations.undo(robin.id());
@@ -132,16 +132,16 @@ class TerminationsTests {
         List<String> tooMany =
                 IntStream.range(0, 501).mapToObj(i -> "Hero " + i).toList();
 
-        assertThat(terminations.plan(Selection.matching("joker"))).isEmpty();
-        assertThat(terminations.plan(Selection.named(List.of("Joker")))).isEmpty();
+        assertThat(terminations.plan(Selection.matching("joker"), null)).isEmpty();
+        assertThat(terminations.plan(Selection.named(List.of("Joker")), null)).isEmpty();
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> terminations.plan(Selection.named(tooMany)))
+                .isThrownBy(() -> terminations.plan(Selection.named(tooMany), null))
                 .withMessageContaining("500");
         assertThat(terminations.planned()).isEmpty();
     }
 
     private Termination plan(String... names) {
-        return terminations.plan(Selection.named(List.of(names))).orElseThrow();
+        return terminations.plan(Selection.named(List.of(names)), null).orElseThrow();
     }
 
     private List<String> living() {

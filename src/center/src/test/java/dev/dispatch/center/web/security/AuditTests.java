@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.http.HttpHeaders;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.web.bind.annotation.RequestMethod;
@@ -82,6 +83,49 @@ class AuditTests extends LoginCenterTest {
     }
 
     @Test
+    void terminationInTheBrowserNamesItsHeroesWhenItIsPlannedAndWhenTheyEnd() {
+        api("POST", "/api/heroes", "{\"name\": \"Doomed One\"}");
+        api("POST", "/api/heroes", "{\"name\": \"Doomed Two\"}");
+        logIn("");
+        visitor.page("/");
+
+        visitor.form("/terminations?name=Doomed+One", Map.of("name", "Doomed Two"));
+
+        Matcher plan = PLAN.matcher(visitor.page("/").body());
+        assertThat(plan.find()).isTrue();
+        String subject = "2 superheroes (plan %s): Doomed One, Doomed Two".formatted(plan.group(1));
+        awaitAudited("TERMINATION_PLANNED", "dispatcher", subject);
+        assertLatest("TERMINATED", subject);
+    }
+
+    @Test
+    void repeatedBatchIsAuditedOnce() {
+        for (int request = 0; request < 2; request++) {
+            String[] headers = {
+                "Authorization", WITH_PASSWORD, "Content-Type", "application/json", "Idempotency-Key", "audited"
+            };
+            assertThat(visitor.send("POST", "/api/heroes/batch", "{\"count\": 17}", headers)
+                            .statusCode())
+                    .isEqualTo(201);
+        }
+        api("POST", "/api/heroes", "{\"name\": \"After The Batch\"}");
+        assertLatest("ENLISTED", "After The Batch");
+
+        assertThat(audited("ENLISTED"))
+                .extracting(entry -> entry.at("/data/subject").asString())
+                .containsOnlyOnce("17 superheroes");
+    }
+
+    @Test
+    void wrongPasswordAtTheApiIsAFailedLogin() {
+        String wrong = "Basic " + HttpHeaders.encodeBasicAuth("riddler", "wrong", null);
+
+        assertThat(call("POST", "/api/heroes", "{}", wrong).statusCode()).isEqualTo(401);
+
+        awaitAudited("LOGIN_FAILED", "nobody", "as 'riddler'");
+    }
+
+    @Test
     void unconfirmedChangeIsAudited(@Autowired RequestAuditor audit) throws NoSuchMethodException {
         WorkersUnavailableException failure = BeanUtils.instantiateClass(
                 WorkersUnavailableException.class.getDeclaredConstructor(String.class, Throwable.class),
@@ -126,6 +170,7 @@ class AuditTests extends LoginCenterTest {
         assertThat(visitor.page("/audit?events=REFUSED").body())
                 .contains("class=\"event-failure\"", "was refused <bdi>")
                 .doesNotContain("enlisted <bdi>");
+        assertThat(visitor.page("/audit?events=LOGIN_FAILED,").statusCode()).isEqualTo(200);
         assertThat(visitor.page("/audit?events=x").statusCode()).isEqualTo(400);
     }
 

@@ -56,7 +56,9 @@ class AccessibilityBrowserTests {
         // a held table with a planned termination and a hero that is gone
         registry.enlist("Barrier");
         browser.show("/?search=barrier").pointAt("#heroes tbody th");
-        var plan = terminations.plan(Selection.named(LONG_NAMES.subList(0, 1))).orElseThrow();
+        var plan = terminations
+                .plan(Selection.named(LONG_NAMES.subList(0, 1)), null)
+                .orElseThrow();
         browser.awaitText("#heroes tr.ending .fate", "Terminating in");
         registry.terminate("Barrier");
         browser.awaitText("#heroes tr.gone .fate", "no longer listed");

@@ -321,19 +321,20 @@ class LivePageBrowserTests {
         browser.show("/?search=Curled");
 
         browser.find("#new-name").sendKeys("O'Neil");
-        browser.pointAt("#heroes tbody tr:last-child button");
+        browser.click("#heroes tbody tr:last-child input");
+        browser.pointAt("#heroes tbody tr:first-child button");
         browser.click("[popovertarget=with-curl]");
         browser.awaitText("#with-curl [data-curl=create]", "/api/heroes' -H 'Content-Type: application/json'");
         browser.awaitText("#with-curl [data-curl=create]", " -d '{\"name\":\"O'\\''Neil\"}'");
-        browser.awaitText("#with-curl [data-curl=row]", "/api/heroes/Curled%20B%27s'");
+        assertThat(browser.find("#with-curl [data-curl=chosen]").getText()).matches(".*/api/heroes/Curled%20B%27s'");
         browser.click("#with-curl [popovertargetaction=hide]");
 
         browser.click("#heroes tbody tr:first-child input");
-        browser.click("#heroes tbody tr:last-child input");
         browser.click("[popovertarget=terminate-chosen]");
         browser.click("#terminate-chosen summary");
-        browser.awaitText("#terminate-chosen pre", "/api/heroes/Curled%20A'\ncurl -X DELETE 'http://");
-        browser.click("#terminate-chosen [popovertargetaction=hide]");
+        browser.awaitText("#terminate-chosen pre", "/api/heroes/Curled%20B%27s'\ncurl -X DELETE 'http://");
+        browser.awaitText("#terminate-chosen pre", "/api/heroes/Curled%20A'");
+        browser.click("#clear-selection");
 
         browser.click("[popovertarget=create-many]");
         browser.click("#create-many summary");
@@ -343,7 +344,9 @@ class LivePageBrowserTests {
         // the port contains the default number
         browser.run("return import(" + Browser.CENTERS + ").then((it) => it.serveFrom('http://localhost:11000'))");
         browser.pointAt("#create-many [value='10']");
-        browser.awaitText("#create-many pre", "{\"count\": 10}");
+        assertThat(browser.find("#create-many pre").getText()).contains("{\"count\": 77}");
+        browser.find("#create-many input[type=number]").sendKeys("0");
+        browser.awaitText("#create-many pre", "{\"count\": 770}");
         browser.awaitText("#create-many pre", "'http://localhost:11000/api/heroes/batch'");
         assertThat(browser.consoleMessages()).isEmpty();
     }

@@ -93,6 +93,9 @@ record UndoBrowserTests(@LocalServerPort int port, HeroRegistry registry, Termin
     }
 
     private UUID plan(String... names) {
-        return terminations.plan(Selection.named(List.of(names))).orElseThrow().id();
+        return terminations
+                .plan(Selection.named(List.of(names)), null)
+                .orElseThrow()
+                .id();
     }
 }
