@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs the Maven that .mvn/wrapper/maven-wrapper.properties pins, and at first downloads it and checks its SHA-256.
-# If the download fails, it runs an installed Maven of 3.8 or newer. Without one, it retries for a minute.
+# If the download fails, it runs an installed Maven of 3.10 or newer. Without one, it retries for a minute.
 #
 # MVNW_DISTRIBUTION_URL  another place for the same archive
 # MAVEN_USER_HOME        where to keep it, ~/.m2 by default
@@ -43,7 +43,7 @@ installed_maven() {
   major=${version%%.*}
   minor=${version#*.}
   minor=${minor%%.*}
-  [ -n "$version" ] && { [ "$major" -gt 3 ] || { [ "$major" -eq 3 ] && [ "$minor" -ge 8 ]; }; } && echo "$version"
+  [ -n "$version" ] && { [ "$major" -gt 3 ] || { [ "$major" -eq 3 ] && [ "$minor" -ge 10 ]; }; } && echo "$version"
 }
 
 if [ ! -x "$home/bin/mvn" ]; then
@@ -60,7 +60,7 @@ if [ ! -x "$home/bin/mvn" ]; then
     fi
     # A server that throttles may answer 429 or 503, or drop the connection. So every failure is retried
     failure="cannot download $url${reason:+ ($reason)}"
-    [ "$pause" -le 32 ] || die "$failure, and no Maven 3.8 or newer is installed"
+    [ "$pause" -le 32 ] || die "$failure, and no Maven 3.10 or newer is installed"
     say "$failure; retrying in $pause s"
     sleep "$pause"
     pause=$((pause * 2))

@@ -37,11 +37,11 @@ set "version="
 for /f "tokens=1-3" %%a in ('mvn --version 2^>nul') do if "%%a %%b"=="Apache Maven" set "version=%%c"
 if not defined version goto none
 for /f "tokens=1,2 delims=." %%m in ("%version%") do set /a "number=%%m * 1000 + %%n"
-if %number% lss 3008 goto none
+if %number% lss 3010 goto none
 echo mvnw: cannot download %distributionUrl%, so using the installed Maven %version% >&2
 call mvn %*
 exit /b %ERRORLEVEL%
 
 :none
-echo mvnw: cannot download %distributionUrl%, and no Maven 3.8 or newer is installed >&2
+echo mvnw: cannot download %distributionUrl%, and no Maven 3.10 or newer is installed >&2
 exit /b 1

@@ -46,7 +46,7 @@
     </modules>
 
     <properties>
-        <java.version>17</java.version>
+        <java.version>25</java.version>
         <!-- The folder of this file, as the modules see it -->
         <dispatch.root>${project.basedir}/../..</dispatch.root>
         <!-- The time of every file in the jar: two builds of one commit are identical. A release has the time of its commit -->
@@ -61,15 +61,15 @@
 
         <!-- Spring Boot manages none of these -->
         <archunit.version>1.5.1</archunit.version>
-        <axe.version>4.10.2</axe.version>
-        <bucket4j.version>8.21.0</bucket4j.version>
-        <checker-qual.version>4.4.0</checker-qual.version>
-        <client-java-api.version>24.0.0</client-java-api.version>
-        <datasource-proxy.version>1.11.0</datasource-proxy.version>
+        <axe.version>4.14.1</axe.version>
+        <bucket4j.version>8.24.0</bucket4j.version>
+        <checker-qual.version>4.5.0</checker-qual.version>
+        <client-java-api.version>27.0.1</client-java-api.version>
+        <datasource-proxy.version>1.11.1</datasource-proxy.version>
         <lincheck.version>3.7</lincheck.version>
         <p6spy.version>3.9.1</p6spy.version>
         <spring-modulith.version>2.1.1</spring-modulith.version>
-        <springdoc.version>3.3.0</springdoc.version>
+        <springdoc.version>3.4.0</springdoc.version>
         <stompjs.version>7.2.1</stompjs.version>
         <turbo.version>8.0.21</turbo.version>
 
@@ -80,16 +80,15 @@
         <!-- Newer than the one that Spring Boot manages -->
         <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
 
-        <!-- The last release of Error Prone that runs on JDK 17 -->
-        <error-prone.version>2.42.0</error-prone.version>
+        <error-prone.version>2.54.0</error-prone.version>
         <nullaway.version>0.14.4</nullaway.version>
         <palantir-java-format.version>2.103.0</palantir-java-format.version>
-        <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
+        <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
 
         <!-- Hazelcast needs these. The jar's manifest repeats them as Add-Exports and Add-Opens, and so does .vscode/launch.json. -->
         <hazelcast.jvm-flags>--add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</hazelcast.jvm-flags>
-        <!-- Set by the profile jdk-24 -->
-        <unsafe.jvm-flags/>
+        <!-- Hazelcast uses sun.misc.Unsafe, which a manifest cannot allow -->
+        <unsafe.jvm-flags>--sun-misc-unsafe-memory-access=allow</unsafe.jvm-flags>
         <!-- Failsafe ignores -DskipTests -->
         <maven.test.skip>false</maven.test.skip>
         <skipTests>${maven.test.skip}</skipTests>
@@ -175,6 +174,28 @@
             </plugins>
         </pluginManagement>
         <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-enforcer-plugin</artifactId>
+                <inherited>false</inherited>
+                <executions>
+                    <execution>
+                        <goals>
+                            <goal>enforce</goal>
+                        </goals>
+                        <configuration>
+                            <rules>
+                                <requireJavaVersion>
+                                    <version>${java.version}</version>
+                                </requireJavaVersion>
+                                <requireMavenVersion>
+                                    <version>3.10</version>
+                                </requireMavenVersion>
+                            </rules>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>
@@ -318,8 +339,7 @@
                     <plugin>
                         <groupId>org.codehaus.mojo</groupId>
                         <artifactId>flatten-maven-plugin</artifactId>
-                        <!-- The last release that runs on Maven 3.8, which mvnw accepts -->
-                        <version>1.8.0</version>
+                        <version>1.10.2</version>
                         <executions>
                             <execution>
                                 <!-- After the Shade plugin has removed the modules that the starter contains -->
@@ -361,15 +381,6 @@
                     </plugin>
                 </plugins>
             </build>
-        </profile>
-        <profile>
-            <id>jdk-24</id>
-            <activation>
-                <jdk>[24,)</jdk>
-            </activation>
-            <properties>
-                <unsafe.jvm-flags>--sun-misc-unsafe-memory-access=allow</unsafe.jvm-flags>
-            </properties>
         </profile>
     </profiles>
 </project>

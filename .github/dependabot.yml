@@ -25,11 +25,6 @@ updates:
           - "com.uber.nullaway:*"
       bench: { patterns: ["org.apache.pekko:*", "tools.jackson*", "com.fasterxml.jackson*"] }
     ignore:
-      # Later releases do not run on JDK 17
-      - dependency-name: com.google.errorprone:*
-      # Later releases do not run on Maven 3.8
-      - dependency-name: org.codehaus.mojo:flatten-maven-plugin
-      - dependency-name: org.codehaus.mojo:license-maven-plugin
       # Users would need a full stop; see "Take a new Hazelcast" in CONTRIBUTING.md
       - dependency-name: com.hazelcast:*
         update-types: ["version-update:semver-major", "version-update:semver-minor"]

@@ -18,7 +18,7 @@
     </licenses>
 
     <properties>
-        <java.version>17</java.version>
+        <java.version>25</java.version>
         <maven.compiler.release>${java.version}</maven.compiler.release>
         <maven.compiler.parameters>true</maven.compiler.parameters>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -35,28 +35,28 @@
         <junit.version>6.1.3</junit.version>
         <slf4j.version>2.0.20</slf4j.version>
 
-        <db-scheduler.version>16.7.1</db-scheduler.version>
+        <db-scheduler.version>16.12.0</db-scheduler.version>
         <dbos.version>1.1.0-m6</dbos.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jackson.version>3.2.4</jackson.version>
         <!-- Jackson 3 uses the annotations of Jackson 2; Pekko depends on an older version -->
         <jackson-annotations.version>2.22</jackson-annotations.version>
-        <pekko.version>1.7.0</pekko.version>
+        <pekko.version>1.7.1</pekko.version>
         <picocli.version>4.7.7</picocli.version>
         <scala.binary.version>2.13</scala.binary.version>
 
-        <!-- The same version as in the main pom: the last Error Prone that runs on JDK 17 -->
-        <error-prone.version>2.42.0</error-prone.version>
+        <!-- The same versions as in the main pom -->
+        <error-prone.version>2.54.0</error-prone.version>
         <nullaway.version>0.14.4</nullaway.version>
         <palantir-java-format.version>2.103.0</palantir-java-format.version>
-        <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
+        <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
 
         <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
         <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
         <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
         <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
         <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
-        <maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
+        <maven-surefire-plugin.version>3.7.0</maven-surefire-plugin.version>
         <!-- The tests end before the optimizing compiler pays -->
         <argLine>-XX:TieredStopAtLevel=1</argLine>
     </properties>

@@ -89,7 +89,7 @@ package() {
   }
 }
 
-# Sets $java, $java_version to its major version, and $java_build, which identifies the JDK; sets HOME and LC_ALL if they are missing
+# Sets $java, and $java_build, which identifies the JDK; sets HOME and LC_ALL if they are missing
 find_java() {
   # Maven's wrapper needs HOME
   if [ -z "${HOME-}" ]; then
@@ -102,16 +102,16 @@ find_java() {
     export LC_ALL=C.UTF-8
   fi
   java=${JAVA_HOME:+$JAVA_HOME/bin/}java
-  local path release facts
-  path=$(command -v "$java") || die "no Java found as $java: install Java 17 or newer, or set JAVA_HOME"
+  local path release facts java_version
+  path=$(command -v "$java") || die "no Java found as $java: install Java 25 or newer, or set JAVA_HOME"
   # Reading the release file of the JDK is faster than starting Java. /usr/bin/java of macOS has no such file
   release=$(readlink -f "$path" 2>/dev/null) || true
   facts=$(cat "${release%/bin/java}/release" 2>/dev/null) ||
     facts=$("$java" -XshowSettings:properties -version 2>&1 | grep -E ' java\.(vm\.(vendor|version)|specification\.version) =') || true
   java_build="${release:-$path} $facts"
   java_version=$(sed -nE 's/^(JAVA_VERSION="| *java\.specification\.version = )([0-9]+).*/\2/p' <<<"$facts")
-  [ -n "$java_version" ] || die "$java does not run: install Java 17 or newer, or set JAVA_HOME"
-  [ "$java_version" -ge 17 ] || die "Java 17 or newer is needed, and $java is older: set JAVA_HOME to a newer one"
+  [ -n "$java_version" ] || die "$java does not run: install Java 25 or newer, or set JAVA_HOME"
+  [ "$java_version" -ge 25 ] || die "Java 25 or newer is needed, and $java is older: set JAVA_HOME to a newer one"
 }
 
 # Sets $flags to the options of the JVM, and $archive to the file for its archive of loaded classes: one for each build of Java and
@@ -125,11 +125,7 @@ center_options() {
   # after four minutes under full load, a cluster would still create 40 % fewer heroes per second
   flags+=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000)
   # Hazelcast uses sun.misc.Unsafe, which the manifest of the jar cannot allow
-  if [ "$java_version" -ge 24 ]; then flags+=(--sun-misc-unsafe-memory-access=allow); fi
-  if [ "$java_version" -lt 25 ]; then
-    # By default, a JVM before 25 samples performance counters 20 times a second: some 6 % of the CPU time of an idle center
-    flags+=(-XX:PerfDataSamplingInterval=1000)
-  fi
+  flags+=(--sun-misc-unsafe-memory-access=allow)
   # shellcheck disable=SC2206  # options are several words
   flags+=($options)
   archive=$(cksum <<<"$java_build ${flags[*]}")
@@ -159,7 +155,7 @@ train() (
   log=$folder/log
   : >"$log"
   trap 'if [ -n "$pid" ]; then kill -KILL "$pid" && wait "$pid"; fi 2>/dev/null; rm -rf "$folder"' EXIT
-  # Java 25 and later first compile each method at its level in the training run. Level 2 compiles fast, and hot methods are still
+  # Java first compiles each method at its level in the training run. Level 2 compiles fast, and hot methods are still
   # optimized later.
   # The arguments override JVM options: the center must not join another cluster
   "$1" -XX:TieredStopAtLevel=2 "${@:2}" --dispatch.city=Gotham --dispatch.port=0 --dispatch.cluster.name="training-$$" \

@@ -47,11 +47,9 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          # The last one is the default and runs the tests; the other goes into the images
-          java-version: |
-            25
-            17
+          java-version: 25
           cache: maven
+      # .ci/engine puts this JDK into the images
       - run: mkdir -p /usr/lib/jvm && cp -a "$JAVA_HOME_25_X64" /usr/lib/jvm/temurin-25
       # .ci/install installs geckodriver and MySQL with micromamba
       - uses: mamba-org/setup-micromamba@v3
@@ -90,6 +88,6 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: ${{ matrix.command }}

@@ -43,7 +43,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: bin/release "${GITHUB_REF_NAME#v}"
         env:
           RELEASE_REPOSITORY: ${{ github.server_url }}/${{ github.repository }}

@@ -15,6 +15,10 @@
     <artifactId>patterns</artifactId>
     <version>1</version>
 
+    <properties>
+        <java.version>25</java.version>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>org.springframework.boot</groupId>

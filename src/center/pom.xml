@@ -300,8 +300,7 @@
                     <plugin>
                         <groupId>org.codehaus.mojo</groupId>
                         <artifactId>license-maven-plugin</artifactId>
-                        <!-- The last release that runs on Maven 3.8, which mvnw accepts -->
-                        <version>2.7.1</version>
+                        <version>2.11.1</version>
                         <executions>
                             <execution>
                                 <phase>prepare-package</phase>

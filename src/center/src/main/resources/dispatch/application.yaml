@@ -71,7 +71,7 @@ server:
     max-parameter-count: 510
     # A client that sends or reads nothing for so long is disconnected
     connection-timeout: 10s
-    # On a JDK without virtual threads, each slow client occupies one
+    # If virtual threads are switched off, each slow client occupies one
     threads.max: 1000
   compression:
     enabled: true

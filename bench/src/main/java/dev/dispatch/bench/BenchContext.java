@@ -162,7 +162,7 @@ record BenchContext(
                     all.putAll(labels);
                     rows.put(checkout, attempt(all, () -> {
                         own.add(measurement.apply(checkout));
-                        log(all, own.get(own.size() - 1));
+                        log(all, own.getLast());
                         return Row.ofRuns(all, own);
                     }));
                 }

@@ -50,7 +50,7 @@ final class FailoverScenario extends Scenario {
     private static Measurements run(BenchContext context, Path checkout, Size size, Fault fault) {
         try (Cluster cluster = context.start(context.immortalCentersWithStore(checkout))) {
             HeroCreation.run(cluster, size.heroes()).requireComplete();
-            var unused = new Viewers(cluster, 1, "sort=health,asc");
+            var _ = new Viewers(cluster, 1, "sort=health,asc");
             context.warmUp(cluster);
             FailoverRun run = new FailoverRun(cluster, size);
             return run.before(context.window()).and(run.after(fault));

@@ -24,14 +24,13 @@ record WaitingCluster(BenchContext context, Size size, Cluster cluster, TurnChec
 
     static final String LOAD_NOTE =
             "Each worker takes a turn every 2 s on a virtual thread, over a blocking keep-alive socket from a"
-                    + " pool. The HTTP server runs in the benchmark's process. Needs Java 21. Not part of a run of all scenarios.";
+                    + " pool. The HTTP server runs in the benchmark's process. Not part of a run of all scenarios.";
 
     static final String VIOLATIONS_NOTE =
             "Violations, summed over all runs and the warm-up: a counter skips or goes back; a state is not"
                     + " from the last attempt of the turn before; a retry has a new turn id; a turn is repeated or runs twice at once although"
                     + " its instance was not killed; a worker takes no turn for 30 s.";
 
-    private static final int JAVA_WITH_VIRTUAL_THREADS = 21;
     private static final int BATCH = 2_000;
     private static final Duration STALL = Duration.ofSeconds(30);
 
@@ -59,10 +58,6 @@ record WaitingCluster(BenchContext context, Size size, Cluster cluster, TurnChec
 
     private static void run(
             BenchContext context, Size size, String classPath, Duration warmUp, Consumer<WaitingCluster> measurement) {
-        if (Runtime.version().feature() < JAVA_WITH_VIRTUAL_THREADS) {
-            throw new BenchException("needs Java %d or newer for virtual threads, but this is Java %d: set JAVA_HOME"
-                    .formatted(JAVA_WITH_VIRTUAL_THREADS, Runtime.version().feature()));
-        }
         // Half of the workers wait on average, and more of them right after a shared deadline
         long connections = size.heroes() * 3 / 4;
         if (SlowServer.maxConnections() < connections) {

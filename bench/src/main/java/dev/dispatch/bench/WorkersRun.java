@@ -95,7 +95,7 @@ record WorkersRun(BenchContext context, Shape shape, List<Workload> workloads, P
             rows.addAll(context.attemptAll(labels(first(), "warm"), () -> warmRows(cluster, workers)));
         }
         if (shape.has("deploy")) {
-            Map<String, String> labels = labels(workloads.get(workloads.size() - 1), "deploy");
+            Map<String, String> labels = labels(workloads.getLast(), "deploy");
             rows.add(context.attempt(labels, () -> once.repeat(labels, workers::rollingDeploy)));
         }
         return rows;

@@ -87,7 +87,7 @@ final class WorkersScenario extends Scenario {
             if (last == null || !canShare || !workload.canFollow(last)) {
                 runs.add(new ArrayList<>());
             }
-            runs.get(runs.size() - 1).add(workload);
+            runs.getLast().add(workload);
             last = workload;
         }
         return runs;

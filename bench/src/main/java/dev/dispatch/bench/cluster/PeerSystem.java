@@ -100,15 +100,10 @@ public record PeerSystem(
         List<String> command = new ArrayList<>(machines.get(node).launcher());
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(HAZELCAST_OPTIONS.options());
-        if (Runtime.version().feature() >= 24) {
-            command.add("--sun-misc-unsafe-memory-access=allow");
-        }
-        // bin/center sets this and the next option too
+        command.add("--sun-misc-unsafe-memory-access=allow");
+        // bin/center sets this option too
         if (Runtime.getRuntime().availableProcessors() <= 2) {
             command.addAll(POOL_OPTIONS.options());
-        }
-        if (Runtime.version().feature() < 25) {
-            command.add("-XX:PerfDataSamplingInterval=1000");
         }
         command.addAll(jvmOptions.options());
         command.addAll(List.of(

@@ -40,9 +40,9 @@ class SubscriptionWorker implements Receiver<Subscription, Subscription.Message>
 
     @Override
     public Subscription receive(Subscription subscription, Subscription.Message message, Turn turn) {
-        if (message instanceof Subscription.Payment payment) {
-            return subscription.credit(payment.cents());
-        }
-        return subscription.cancel();
+        return switch (message) {
+            case Subscription.Payment payment -> subscription.credit(payment.cents());
+            case Subscription.Cancellation _ -> subscription.cancel();
+        };
     }
 }

@@ -119,12 +119,13 @@ class TenantLimit implements Receiver<TenantLimit.Tenant, TenantLimit.Message> {
     public Tenant receive(Tenant tenant, Message message, Turn turn) {
         long requested = tenant.requested();
         List<String> holders = new ArrayList<>(tenant.holders());
-        if (message instanceof Request request) {
-            String name = tenant.prefix() + requested++;
-            exports.afterTurn(turn).enlist(name, new Export(turn.name(), request.report(), Phase.WAITING));
-            receipts.afterTurn(turn).put(Receipt.nameOf(turn.name(), request.idempotencyKey()), new Receipt(name));
-        } else if (message instanceof Release release) {
-            holders.remove(release.export());
+        switch (message) {
+            case Request request -> {
+                String name = tenant.prefix() + requested++;
+                exports.afterTurn(turn).enlist(name, new Export(turn.name(), request.report(), Phase.WAITING));
+                receipts.afterTurn(turn).put(Receipt.nameOf(turn.name(), request.idempotencyKey()), new Receipt(name));
+            }
+            case Release release -> holders.remove(release.export());
         }
         return fillPlaces(new Tenant(tenant.prefix(), requested, tenant.admitted(), holders), turn);
     }

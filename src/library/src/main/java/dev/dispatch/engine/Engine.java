@@ -518,7 +518,7 @@ public final class Engine implements AopInfrastructureBean {
         if (state() == Instance.State.JOINING && gate().isOpen()) {
             try {
                 // Otherwise the first call would measure the heaps, and wait for the rosters that are moving
-                var unused = heap().measure();
+                var _ = heap().measure();
                 new Rehearsal(hazelcast(), clock).run();
             } catch (RuntimeException e) {
                 failures.get().of("warm-up").handleError(e);
@@ -566,7 +566,7 @@ public final class Engine implements AopInfrastructureBean {
             ownLoops().forEach(TurnLoop::cancelStop);
             takeTurns();
         } else if (reportsReadiness) {
-            var unused = background().schedule(this::onReadinessTimeout, READINESS_TIMEOUT);
+            var _ = background().schedule(this::onReadinessTimeout, READINESS_TIMEOUT);
         } else {
             takeTurns();
         }
@@ -598,7 +598,7 @@ public final class Engine implements AopInfrastructureBean {
         }
         if (!isWaitOver && !gate().permit().isGranted()) {
             // The engine itself keeps the application from getting ready
-            var unused = background().schedule(this::onReadinessTimeout, READINESS_TIMEOUT);
+            var _ = background().schedule(this::onReadinessTimeout, READINESS_TIMEOUT);
         } else {
             log.warn(
                     "The application is not ready after {} s; turns begin all the same", READINESS_TIMEOUT.toSeconds());
@@ -815,7 +815,7 @@ public final class Engine implements AopInfrastructureBean {
     }
 
     private void forwardLater(Runnable task, Duration delay) {
-        var unused = forwarding.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = forwarding.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private boolean isListed(UUID process) {
@@ -916,7 +916,7 @@ public final class Engine implements AopInfrastructureBean {
     }
 
     private void repeat(Runnable task, Duration pause) {
-        var unused = background().repeat(task, Duration.ZERO, pause);
+        var _ = background().repeat(task, Duration.ZERO, pause);
     }
 
     private static <T> T started(@Nullable T part) {

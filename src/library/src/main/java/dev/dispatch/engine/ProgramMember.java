@@ -60,14 +60,12 @@ public final class ProgramMember implements ClusterMember, SmartInitializingSing
     }
 
     private void forward(Object event) {
-        if (event instanceof InstanceEvent.Rejoined) {
-            events.publishEvent(Event.REJOINED);
-        } else if (event instanceof InstanceEvent.Drained) {
-            events.publishEvent(Event.DRAINED);
-        } else if (event instanceof InstanceEvent.Resumed) {
-            events.publishEvent(Event.RESUMED);
-        } else if (!(event instanceof InstanceEvent || event instanceof Instance)) {
-            events.publishEvent(event);
+        switch (event) {
+            case InstanceEvent.Rejoined _ -> events.publishEvent(Event.REJOINED);
+            case InstanceEvent.Drained _ -> events.publishEvent(Event.DRAINED);
+            case InstanceEvent.Resumed _ -> events.publishEvent(Event.RESUMED);
+            case InstanceEvent _, Instance _ -> {}
+            default -> events.publishEvent(event);
         }
     }
 

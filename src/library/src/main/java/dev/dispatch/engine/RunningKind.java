@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +44,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.util.ErrorHandler;
 
@@ -65,7 +65,6 @@ public final class RunningKind {
 
     private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(2);
     private static final int IDLE_SECONDS = 30;
-    private static final int JAVA_WITH_VIRTUAL_THREADS = 21;
 
     /** The parts of an instance that all its kinds share. */
     record Shared(
@@ -163,13 +162,8 @@ public final class RunningKind {
     private static Executor newExecutor(WorkerKind<?> kind) {
         String prefix = kind.name() + "-";
         if (kind.settings().virtualThreads()) {
-            if (Runtime.version().feature() < JAVA_WITH_VIRTUAL_THREADS) {
-                throw new StartRefusedException("dispatch.workers.%s.virtual-threads=true: needs Java %d or newer"
-                        .formatted(kind.name(), JAVA_WITH_VIRTUAL_THREADS));
-            }
-            SimpleAsyncTaskExecutor virtual = new SimpleAsyncTaskExecutor(prefix);
-            virtual.setVirtualThreads(true);
-            return virtual;
+            return Executors.newThreadPerTaskExecutor(
+                    Thread.ofVirtual().name(prefix, 1).factory());
         }
         CustomizableThreadFactory factory = new CustomizableThreadFactory(prefix);
         factory.setDaemon(true); // a turn that ignores its interrupt must not keep the process
@@ -198,7 +192,7 @@ public final class RunningKind {
         Supplier<List<UUID>> processes = () -> shared.directory().processesWith(name());
         // A review reads all workers. After a join, the turns of the arriving rosters come first
         Duration delay = processes.get().size() > 1 ? REVIEW_INTERVAL : Duration.ZERO;
-        var unused = background.repeat(
+        var _ = background.repeat(
                 () -> review.run(rosters.all(), replicas.instances().process(), processes.get()),
                 delay,
                 REVIEW_INTERVAL);
@@ -243,7 +237,7 @@ public final class RunningKind {
 
     /** Runs an action soon if rosters of any instance wait in the store for room. */
     void onHeapShortage(Runnable action) {
-        var unused = rosters.submit(rosters.all(), new FindHeapShortage()).thenAccept(shortages -> {
+        var _ = rosters.submit(rosters.all(), new FindHeapShortage()).thenAccept(shortages -> {
             if (!shortages.isEmpty()) {
                 action.run();
             }

@@ -68,24 +68,27 @@ class Accounts implements Receiver<Accounts.Account, Accounts.Message> {
 
     @Override
     public Account receive(Account account, Message message, Turn turn) {
-        if (message instanceof Deposit deposit) {
-            return account.with(deposit.entry());
-        } else if (message instanceof Trim trim) {
-            return account.from(trim.position());
-        } else if (message instanceof Parcel parcel) {
-            if (!acceptsParcels) {
-                throw new MessageRejectedException("The depot is closed");
+        return switch (message) {
+            case Deposit deposit -> account.with(deposit.entry());
+            case Trim trim -> account.from(trim.position());
+            case Parcel _ when !acceptsParcels -> throw new MessageRejectedException("The depot is closed");
+            case Parcel parcel -> account.with(parcel.content().length());
+            case Forward forward -> {
+                accounts.getObject()
+                        .afterTurn(turn)
+                        .send(forward.account(), new Deposit(forward.entry(), forward.key()));
+                yield account;
             }
-            return account.with(parcel.content().length());
-        } else if (message instanceof Forward forward) {
-            accounts.getObject().afterTurn(turn).send(forward.account(), new Deposit(forward.entry(), forward.key()));
-        } else if (message instanceof Broadcast broadcast) {
-            for (int number = 0; number < broadcast.messages(); number++) {
-                accounts.getObject().afterTurn(turn).send("listener-" + number % 100, new Trim(0));
+            case Broadcast broadcast -> {
+                for (int number = 0; number < broadcast.messages(); number++) {
+                    accounts.getObject().afterTurn(turn).send("listener-" + number % 100, new Trim(0));
+                }
+                yield account;
             }
-        } else {
-            Documents.fillHeap();
-        }
-        return account;
+            default -> {
+                Documents.fillHeap();
+                yield account;
+            }
+        };
     }
 }

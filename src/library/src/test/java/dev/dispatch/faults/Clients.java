@@ -67,7 +67,7 @@ final class Clients {
         int kind = random.nextInt(5);
         if (kind == 0) {
             String guest = "guest-" + ++last;
-            var unused = send(instance, "enlist " + guest, answer -> {
+            var _ = send(instance, "enlist " + guest, answer -> {
                 expect(new Change(instance, guest, true, now, answer.time()));
                 guests.add(guest);
                 // Only an earlier copy of this call can have taken the name
@@ -78,7 +78,7 @@ final class Clients {
         } else if (kind == 1 && guests.size() > GUESTS) {
             String guest = guests.remove();
             Change enlistment = expected.remove(guest);
-            var unused = send(instance, "terminate " + guest, answer -> {
+            var _ = send(instance, "terminate " + guest, answer -> {
                 if (Boolean.parseBoolean(answer.text())) {
                     expect(new Change(instance, guest, false, now, answer.time()));
                 } else {
@@ -86,7 +86,7 @@ final class Clients {
                 }
             });
         } else {
-            var unused = update(instance, 1);
+            var _ = update(instance, 1);
         }
     }
 

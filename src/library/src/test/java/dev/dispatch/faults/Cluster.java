@@ -63,7 +63,7 @@ class Cluster implements AutoCloseable {
         }
         this.java = java;
         this.folder = Files.createDirectories(folder);
-        var unused = load.scheduleWithFixedDelay(
+        var _ = load.scheduleWithFixedDelay(
                 () -> instances.stream().filter(Instance::isReady).forEach(this::change),
                 0,
                 CHANGE_MILLIS,

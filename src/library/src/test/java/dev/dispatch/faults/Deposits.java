@@ -55,7 +55,7 @@ final class Deposits {
     /** Makes a deposit of the steady load, unless that is stopped or the instance is behind. */
     synchronized void offer(Instance instance) {
         if (!ways.isEmpty() && instance.openCalls() < OPEN_CALLS) {
-            var unused = deposit(
+            var _ = deposit(
                     instance, ways.get(random.nextInt(ways.size())), ACCOUNTS.get(random.nextInt(ACCOUNTS.size())));
         }
     }
@@ -68,7 +68,7 @@ final class Deposits {
         if (hasKey) {
             CompletableFuture.delayedExecutor(REPEAT_MILLIS, TimeUnit.MILLISECONDS)
                     .execute(() -> {
-                        var unused = instance.send(call).thenRun(() -> acknowledge(entry));
+                        var _ = instance.send(call).thenRun(() -> acknowledge(entry));
                     });
         }
         return instance.send(call).thenRun(() -> acknowledge(entry));

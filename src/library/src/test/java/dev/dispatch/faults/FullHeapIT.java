@@ -190,7 +190,7 @@ class FullHeapIT {
     private void assertCrashesEnd(int instances, String call, String rows) throws IOException {
         try (AccountCluster cluster = new AccountCluster(logs)) {
             cluster.open(instances);
-            var unused = cluster.first().send(call + " culprit");
+            var _ = cluster.first().send(call + " culprit");
 
             int crashes = 0;
             while (cluster.count(rows) == 0 || !ended(cluster).isEmpty()) {
@@ -237,8 +237,9 @@ class FullHeapIT {
 
     private static void sendParcels(Instance instance, String call) {
         for (int sent = 0; sent < PARCELS; sent += 2 * BATCH) {
-            CompletableFuture.allOf(instance.send(call + " " + BATCH), instance.send(call + " " + BATCH))
-                    .join();
+            var first = instance.send(call + " " + BATCH);
+            var second = instance.send(call + " " + BATCH);
+            CompletableFuture.allOf(first, second).join();
         }
     }
 

@@ -38,7 +38,7 @@ final class Gauge {
     }
 
     long latest() {
-        return samples.get(samples.size() - 1);
+        return samples.getLast();
     }
 
     boolean isLevel() {

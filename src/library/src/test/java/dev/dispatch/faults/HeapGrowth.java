@@ -66,7 +66,7 @@ final class HeapGrowth {
                 | class | objects: 1st quarter | 2nd | 3rd | 4th | bytes more in the 4th than in the 2nd |
                 |---|---|---|---|---|---|
                 """;
-        return histograms.get(histograms.size() - 1).keySet().stream()
+        return histograms.getLast().keySet().stream()
                 .sorted(comparingLong(this::growth).reversed())
                 .limit(SHOWN_CLASSES)
                 .map(name -> "| `%s` | %d | %d | %d | %d | %d |"

@@ -19,22 +19,6 @@ import org.springframework.util.function.ThrowingSupplier;
 public final class MeasureFaults {
     private static final String MATRIX = "matrix";
 
-    private static final String LEGEND = """
-            Times are in seconds; of several runs, the median and the worst. The logs are in %s.
-            - failed: calls that threw, such as those on the losing side of a split. They may or may not have happened.
-            - lost: acknowledged changes that the final state lacks. Each one is a miss.
-            - doubled: changes that were applied twice. Each one is a miss.
-            - turns taken back: committed turns that ran again. They are a miss unless all copies of a worker can have been lost, and always if an acknowledged call had seen them.
-            - both sides: turns that began on a losing side, from 1 s after the cut until its healing. A side of several instances has 7 s to notice the split.
-            - overlaps: turns that began while another turn of their worker ran, except at an instance that was frozen or cut off.
-            - goes on: from the fault until one side has begun a turn of each worker, and acknowledged a change. A worker is due every 0.5 s. A restart follows its kill at once.
-            - after engine start: the same, without the start of the first JVM and its beans.
-            - silence of turns: the longest time between two turns of a worker.
-            - silence of calls: the longest time in which no instance acknowledged a call. Each instance gets five calls a second.
-            - moved: from a kill, stop or drain until the remaining instances have all workers and their backups.
-            - whole: from the healing, or the start of the new processes, until all instances are ready, healthy members of one cluster.
-            """;
-
     private MeasureFaults() {}
 
     public static void main(String[] arguments) throws IOException {
@@ -49,7 +33,21 @@ public final class MeasureFaults {
         List<Row> rows = run(series, runs, InstanceCommand.withClassArchive(logs), logs);
         System.out.println(Row.header());
         rows.forEach(System.out::println);
-        System.out.print("\n" + LEGEND.formatted(logs));
+        System.out.print("\n" + """
+            Times are in seconds; of several runs, the median and the worst. The logs are in %s.
+            - failed: calls that threw, such as those on the losing side of a split. They may or may not have happened.
+            - lost: acknowledged changes that the final state lacks. Each one is a miss.
+            - doubled: changes that were applied twice. Each one is a miss.
+            - turns taken back: committed turns that ran again. They are a miss unless all copies of a worker can have been lost, and always if an acknowledged call had seen them.
+            - both sides: turns that began on a losing side, from 1 s after the cut until its healing. A side of several instances has 7 s to notice the split.
+            - overlaps: turns that began while another turn of their worker ran, except at an instance that was frozen or cut off.
+            - goes on: from the fault until one side has begun a turn of each worker, and acknowledged a change. A worker is due every 0.5 s. A restart follows its kill at once.
+            - after engine start: the same, without the start of the first JVM and its beans.
+            - silence of turns: the longest time between two turns of a worker.
+            - silence of calls: the longest time in which no instance acknowledged a call. Each instance gets five calls a second.
+            - moved: from a kill, stop or drain until the remaining instances have all workers and their backups.
+            - whole: from the healing, or the start of the new processes, until all instances are ready, healthy members of one cluster.
+            """.formatted(logs));
         System.exit(rows.stream().anyMatch(Row::hasMisses) ? 1 : 0);
     }
 

@@ -49,7 +49,7 @@ record PipelineFaults(Run run, Cluster cluster, Row row) {
         }
         run.lose(cluster.instances());
         run.allowSilence();
-        var unused = first.send("tally resume " + worker);
+        var _ = first.send("tally resume " + worker);
 
         int crashes = restartUntilStored(worker, "\"harmless\":" + 2 * HARMLESS);
 

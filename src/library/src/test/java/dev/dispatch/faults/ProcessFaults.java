@@ -162,7 +162,7 @@ record ProcessFaults(Run run, Cluster cluster, Row row) {
         long frozen = freezeUntilTakeover(victim);
         holdUntil(frozen + PAST_DEATH_MILLIS);
         if (isStalled) {
-            var unused = victim.send("resume-turn");
+            var _ = victim.send("resume-turn");
         }
         thaw(victim);
         isolate(victim, frozen);
@@ -174,7 +174,7 @@ record ProcessFaults(Run run, Cluster cluster, Row row) {
         Instance victim = run.victim();
         victim.ask("inject " + Fault.SUSPENDED);
         long frozen = freezeUntilTakeover(victim);
-        var unused = victim.send("resume");
+        var _ = victim.send("resume");
         thaw(victim);
         isolate(victim, frozen);
     }

@@ -34,7 +34,7 @@ class SlowStoreIT {
                     "PERFORM pg_sleep(0.0003 * count(nextval('written'))) FROM added;");
             cluster.deposits().start(Way.SEND);
             for (int number = 0; number < 4; number++) {
-                var unused = instance.send("broadcast speaker-%d 10000".formatted(number));
+                var _ = instance.send("broadcast speaker-%d 10000".formatted(number));
             }
             cluster.await("a large save was running", () -> cluster.number("SELECT last_value FROM written") > 10_000);
             cluster.awaitMoreDeposits(12);

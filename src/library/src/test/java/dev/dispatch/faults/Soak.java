@@ -120,7 +120,7 @@ final class Soak {
             sample();
             for (int number = 0; number < DRAFTS; number++) {
                 // These workers are only load, so a refusal does not matter
-                var unused = cluster.first().answers("draft draft-" + drafts++, "true");
+                var _ = cluster.first().answers("draft draft-" + drafts++, "true");
             }
             Run.holdUntil(Math.min(next, time));
         } while (currentTimeMillis() < time);

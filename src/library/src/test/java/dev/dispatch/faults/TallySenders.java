@@ -37,7 +37,7 @@ final class TallySenders implements AutoCloseable {
     TallySenders(Cluster cluster, String worker) {
         this.cluster = cluster;
         this.worker = worker;
-        var unused = bursts.scheduleWithFixedDelay(this::sendBurst, 0, BURST_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = bursts.scheduleWithFixedDelay(this::sendBurst, 0, BURST_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void sendBurst() {
@@ -46,7 +46,7 @@ final class TallySenders implements AutoCloseable {
         for (Sender sender : ready.isEmpty() ? List.<Sender>of() : senders) {
             int number = begin(sender);
             if (number > 0) {
-                var unused = ready.get(calls++ % ready.size())
+                var _ = ready.get(calls++ % ready.size())
                         .send("tally call %s %s %d".formatted(worker, sender.name, number))
                         .whenComplete((answer, failure) -> end(sender, number, answer));
             }

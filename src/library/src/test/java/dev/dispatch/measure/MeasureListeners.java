@@ -124,7 +124,7 @@ public final class MeasureListeners {
             nanos.add(now - Math.min(since, now));
             List<Long> millis =
                     nanos.stream().map(each -> each / 1_000_000).sorted().toList();
-            return "p50 %d ms, max %d ms".formatted(millis.get(millis.size() / 2), millis.get(millis.size() - 1));
+            return "p50 %d ms, max %d ms".formatted(millis.get(millis.size() / 2), millis.getLast());
         }
     }
 

@@ -172,7 +172,7 @@ public final class MeasurePool {
                 queries.add(System.nanoTime() - begin);
             }
         };
-        var unused = users.scheduleAtFixedRate(() -> requests.execute(request), 0, 20, TimeUnit.MILLISECONDS);
+        var _ = users.scheduleAtFixedRate(() -> requests.execute(request), 0, 20, TimeUnit.MILLISECONDS);
         long start = System.nanoTime();
         long lag;
         try {
@@ -197,7 +197,7 @@ public final class MeasurePool {
                 millis(queries.get(queries.size() / 2)),
                 millis(queries.get(queries.size() * 9 / 10)),
                 millis(queries.get(queries.size() * 99 / 100)),
-                millis(queries.get(queries.size() - 1)),
+                millis(queries.getLast()),
                 millis(lag));
         loads.forEach(load -> System.out.printf(
                 "%d turns in %d ms, %s failed; %s at once after %d ms%n",

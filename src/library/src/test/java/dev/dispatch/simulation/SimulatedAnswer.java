@@ -51,7 +51,7 @@ final class SimulatedAnswer<T extends @Nullable Object> extends CompletableFutur
         if (!isDone()) {
             instance.time.await(done -> {
                 instance.after(millis, done);
-                var unused = handle((value, failure) -> {
+                var _ = handle((value, failure) -> {
                     done.run();
                     return value;
                 });

@@ -100,7 +100,7 @@ final class SimulatedClient {
     }
 
     Origin state() {
-        return states.get(states.size() - 1);
+        return states.getLast();
     }
 
     boolean isRunning() {

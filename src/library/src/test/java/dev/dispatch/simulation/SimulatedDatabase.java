@@ -60,7 +60,7 @@ final class SimulatedDatabase {
     void goBack() {
         backups.subList(world.random.nextInt(backups.size()) + 1, backups.size())
                 .clear();
-        rows = backups.get(backups.size() - 1).copy();
+        rows = backups.getLast().copy();
         wentBack = true;
         world.log("the database goes back to %s, %s", rows.list, rows.marks);
     }
@@ -82,7 +82,7 @@ final class SimulatedDatabase {
             public <T> T write(Function<SimulatedRows, T> transaction) {
                 if (releasesNextWrite != null) {
                     time.when(releasesNextWrite, 5, () -> {
-                        var unused = apply(instance, transaction);
+                        var _ = apply(instance, transaction);
                     });
                     releasesNextWrite = null;
                     throw failure(instance);
@@ -91,7 +91,7 @@ final class SimulatedDatabase {
                     int millis = world.random.nextInt(world.any(List.of(5, 500, 10_000)));
                     lateUntil = Math.max(lateUntil, time.now() + millis);
                     time.briefly(millis, () -> {
-                        var unused = apply(instance, transaction);
+                        var _ = apply(instance, transaction);
                     });
                     throw failure(instance);
                 }

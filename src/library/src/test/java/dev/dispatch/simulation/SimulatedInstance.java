@@ -265,7 +265,7 @@ final class SimulatedInstance {
         member.isDraining = world.random.nextBoolean(); // rosters move before or after the last save
         loop.beginStop();
         if (member.isDraining) {
-            var unused = await(DRAIN_MILLIS, () -> member.own().isEmpty());
+            var _ = await(DRAIN_MILLIS, () -> member.own().isEmpty());
         }
         loop.endTurns();
         if (!await(DRAIN_MILLIS, loop::haveTurnsEnded)) {
@@ -282,7 +282,7 @@ final class SimulatedInstance {
         }
         world.log("%s shuts its member down", this);
         member.isDraining = member.isLeaving = true;
-        var unused = await(DRAIN_MILLIS, () -> !member.isAlive);
+        var _ = await(DRAIN_MILLIS, () -> !member.isAlive);
         member.isAlive = false;
         if (store != null) {
             store.close();

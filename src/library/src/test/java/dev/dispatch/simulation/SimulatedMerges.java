@@ -92,14 +92,13 @@ final class SimulatedMerges implements Gate.MergeProgress {
 
     private void send(int key, WorkerRoster roster) {
         instance.after(world.random.nextInt(1_000), () -> {
-            var unused = instance.submit(key, new RosterCommand.MergeRoster(roster))
-                    .whenComplete((done, failure) -> {
-                        if (failure == null) {
-                            unfinished--;
-                        } else {
-                            send(key, roster);
-                        }
-                    });
+            var _ = instance.submit(key, new RosterCommand.MergeRoster(roster)).whenComplete((done, failure) -> {
+                if (failure == null) {
+                    unfinished--;
+                } else {
+                    send(key, roster);
+                }
+            });
         });
     }
 }

@@ -79,7 +79,7 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
                 for (int spent = 0;
                         spent < 4_000 && world.faults.isActive(Fault.LONG_SAVES);
                         spent += statementMillis) {
-                    var unused = await(() -> instance.await(statementMillis, () -> false));
+                    var _ = await(() -> instance.await(statementMillis, () -> false));
                 }
                 sent.values()
                         .forEach(

@@ -8,13 +8,11 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.util.Assert;
 
 /**
@@ -24,14 +22,8 @@ import org.springframework.util.Assert;
 public final class VirtualTime {
     public static final long START = 1_800_000_000_000L;
 
-    /** Virtual threads switch several times faster. Before Java 24, a monitor would pin them. */
-    private static final Executor THREADS = Runtime.version().feature() >= 24
-            ? new VirtualThreadTaskExecutor()
-            : Executors.newCachedThreadPool(task -> {
-                Thread thread = new Thread(task, "simulation");
-                thread.setDaemon(true);
-                return thread;
-            });
+    /** Virtual threads switch several times faster. */
+    private static final Executor THREADS = Thread::startVirtualThread;
 
     /** Runs an action, or wakes a blocked thread. */
     private record Event(
@@ -107,7 +99,7 @@ public final class VirtualTime {
                 event.sleeper().release(); // that thread runs the next events
                 return;
             }
-            var unused = Thread.interrupted(); // a turn whose process or schedule ended may have left one
+            var _ = Thread.interrupted(); // a turn whose process or schedule ended may have left one
             execute(event);
         }
         ended.release();
@@ -154,7 +146,7 @@ public final class VirtualTime {
         Assert.state(!isInBriefEvent, "A brief event blocks");
         Semaphore sleeper = new Semaphore(0);
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        var unused = done.thenRun(() -> events.add(new Event(now, order++, () -> {}, true, sleeper)));
+        var _ = done.thenRun(() -> events.add(new Event(now, order++, () -> {}, true, sleeper)));
         sleepers.add(sleeper);
         start.accept(() -> done.complete(true));
         while (!isOver && !events.element().mayBlock()) {

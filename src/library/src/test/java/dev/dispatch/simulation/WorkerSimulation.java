@@ -295,7 +295,7 @@ final class WorkerSimulation {
 
     private boolean isCalled(Role role) {
         List<SimulatedClient> made = calls(role);
-        return !made.isEmpty() && made.get(made.size() - 1).isRunning();
+        return !made.isEmpty() && made.getLast().isRunning();
     }
 
     int newHost() {

@@ -66,7 +66,7 @@ final class PatternsCluster implements AutoCloseable {
 
     /** Spares the first instance, which gets the requests. */
     void killOne() {
-        instances.get(instances.size() - 1).close();
+        instances.getLast().close();
     }
 
     void killAll() {

@@ -163,7 +163,7 @@ class PatternsIT {
         assertServed(mails, IntStream.range(0, MAILS).filter(recipient -> !bounced.get(recipient)), 100 * KILLS);
         assertThat(cluster.served("report news")).singleElement().satisfies(report -> {
             assertThat(report.detail()).isEqualTo(bounced.toString());
-            assertThat(report.start()).isAfter(mails.get(mails.size() - 1).end());
+            assertThat(report.start()).isAfter(mails.getLast().end());
         });
     }
 

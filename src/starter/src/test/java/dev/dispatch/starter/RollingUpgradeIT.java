@@ -130,7 +130,7 @@ class RollingUpgradeIT {
     /** Slows down while an instance starts, because that start needs the processors. */
     private void runRounds(LedgerClient client) {
         client.runRound();
-        var unused = clients.schedule(() -> runRounds(client), isStarting ? 400 : 10, MILLISECONDS);
+        var _ = clients.schedule(() -> runRounds(client), isStarting ? 400 : 10, MILLISECONDS);
     }
 
     /** Waits until the clients, the job and all accounts have advanced, and each instance has called all instances. */

@@ -59,10 +59,10 @@ final class EventLog<T> {
             unwritten.add(event);
             if (unwritten.size() == 1) {
                 SOON.execute(() -> {
-                    var unused = flush();
+                    var _ = flush();
                 });
             } else if (unwritten.size() == batch) {
-                var unused = flush();
+                var _ = flush();
             }
         }
     }

@@ -45,7 +45,7 @@ final class CenterLog {
     @EventListener(ApplicationReadyEvent.class)
     void awaitReadiness() {
         readinessChecks.initialize();
-        var unused = readinessChecks.scheduleWithFixedDelay(this::logIfReady, CHECK_INTERVAL);
+        var _ = readinessChecks.scheduleWithFixedDelay(this::logIfReady, CHECK_INTERVAL);
     }
 
     /**

@@ -60,7 +60,7 @@ class GracefulExit {
      * This center stays active during the delay. Without a reservation, others would count on it to take their heroes.
      */
     private void reserveShutdown() {
-        var unused = CompletableFuture.runAsync(
+        var _ = CompletableFuture.runAsync(
                         () -> centers.reserveShutdown(centers.self().id()))
                 .exceptionally(failure -> {
                     log.debug("Could not reserve the shutdown; this center stops anyway", failure);

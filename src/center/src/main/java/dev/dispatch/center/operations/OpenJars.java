@@ -20,7 +20,7 @@ record OpenJars(SpringTemplateEngine templates) {
     @EventListener(ApplicationStartedEvent.class)
     void open() throws IOException {
         // Searches the jars, and would otherwise do so when the first page is opened
-        var unused = templates.getConfiguration();
+        var _ = templates.getConfiguration();
         for (String name : FILES) {
             for (URL file : Collections.list(OpenJars.class.getClassLoader().getResources(name))) {
                 if (file.openConnection() instanceof JarURLConnection jar) {

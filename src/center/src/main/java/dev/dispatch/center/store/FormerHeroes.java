@@ -58,7 +58,7 @@ final class FormerHeroes {
                     .toList();
             receiver.accept(heroes);
             count += heroes.size();
-            Checkpoint last = page.get(page.size() - 1);
+            Checkpoint last = page.getLast();
             page = pageAfter(last.roster(), last.hero().name());
         }
         return count;

@@ -134,7 +134,7 @@ final class HeroImport implements StoreImport<Superhero> {
 
     private void awaitStopOfEarlierVersion(Store store) {
         List<Run> runs = Run.readAll(store.jdbc(), "runs");
-        long lastAliveAt = runs.isEmpty() ? 0 : runs.get(runs.size() - 1).lastAliveAt();
+        long lastAliveAt = runs.isEmpty() ? 0 : runs.getLast().lastAliveAt();
         while (Math.abs(clock.millis() - lastAliveAt) <= SILENCE.toMillis()) {
             ProcessShutdown.refuseStartIfInProgress();
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());

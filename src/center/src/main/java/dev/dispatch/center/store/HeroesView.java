@@ -5,14 +5,6 @@ import java.util.function.UnaryOperator;
 
 /** The view {@code heroes_view}, which shows people one row for each name. */
 final class HeroesView {
-    /** Has the columns of the view of earlier versions, so PostgreSQL keeps its grants and the views that use it. */
-    private static final String SELECT = """
-            SELECT name, roster, %s AS enlisted_at, turn AS turns, CAST(%s AS INTEGER) AS health, %s AS activity,
-                CAST(%s AS INTEGER) AS fights_won, CAST(%s AS INTEGER) AS fights_lost, CAST(%s AS INTEGER) AS rests,
-                %s AS next_turn_at, %s AS ended_at,
-                CASE WHEN ended_at IS NULL THEN NULL WHEN finished = 1 THEN 'FALLEN' WHEN finished = 0 THEN 'TERMINATED'
-                    ELSE 'UNKNOWN' END AS ended_by
-            FROM dispatch_workers WHERE kind = 'heroes'""";
 
     private HeroesView() {}
 
@@ -39,14 +31,21 @@ final class HeroesView {
     }
 
     private static String select(UnaryOperator<String> field, UnaryOperator<String> time) {
-        return SELECT.formatted(
-                time.apply("enlisted_at"),
-                field.apply("health"),
-                field.apply("activity"),
-                field.apply("fightsWon"),
-                field.apply("fightsLost"),
-                field.apply("rests"),
-                time.apply("next_turn_at"),
-                time.apply("ended_at"));
+        // The columns of earlier versions, so PostgreSQL keeps the grants of this view and the views that use it
+        return """
+            SELECT name, roster, %s AS enlisted_at, turn AS turns, CAST(%s AS INTEGER) AS health, %s AS activity,
+                CAST(%s AS INTEGER) AS fights_won, CAST(%s AS INTEGER) AS fights_lost, CAST(%s AS INTEGER) AS rests,
+                %s AS next_turn_at, %s AS ended_at,
+                CASE WHEN ended_at IS NULL THEN NULL WHEN finished = 1 THEN 'FALLEN' WHEN finished = 0 THEN 'TERMINATED'
+                    ELSE 'UNKNOWN' END AS ended_by
+            FROM dispatch_workers WHERE kind = 'heroes'""".formatted(
+                        time.apply("enlisted_at"),
+                        field.apply("health"),
+                        field.apply("activity"),
+                        field.apply("fightsWon"),
+                        field.apply("fightsLost"),
+                        field.apply("rests"),
+                        time.apply("next_turn_at"),
+                        time.apply("ended_at"));
     }
 }

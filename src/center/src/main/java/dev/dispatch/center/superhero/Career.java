@@ -31,7 +31,7 @@ public record Career(long enlistedAt, long seed, int moves, List<Stay> stays) {
 
     /** Where the hero has taken its last turn, or has enlisted; null if that is unknown. */
     public @Nullable Stay lastStay() {
-        return stays.isEmpty() ? null : stays.get(stays.size() - 1);
+        return stays.isEmpty() ? null : stays.getLast();
     }
 
     /** Whether the last stay is in this city. */

@@ -59,13 +59,13 @@ class Reporter {
     void start() {
         reportRestored();
         thread.initialize();
-        var unused = thread.schedule(this::report, context -> nextSecond(Instant.now()));
+        var _ = thread.schedule(this::report, context -> nextSecond(Instant.now()));
     }
 
     /** The oldest center has begun the cluster, so the heroes that it finds at its start come from the store. */
     private void reportRestored() {
         if (store.isPresent() && centers.isOldest()) {
-            var unused = counter.count(Duration.ofMinutes(1)).thenAccept(count -> {
+            var _ = counter.count(Duration.ofMinutes(1)).thenAccept(count -> {
                 if (count.total() > 0) {
                     events.publishEvent(
                             new HeroEvent.Restored(count.total(), store.get().toString(), self.city()));

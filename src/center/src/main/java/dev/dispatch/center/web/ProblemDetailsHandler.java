@@ -92,27 +92,22 @@ class ProblemDetailsHandler extends ResponseEntityExceptionHandler {
 
     /** Describes what is wrong with the JSON of a request, without the names of our classes. */
     private static String describe(@Nullable Throwable cause) {
-        if (cause instanceof UnrecognizedPropertyException unknown) {
-            return "Unknown field '%s'; allowed: %s"
-                    .formatted(unknown.getPropertyName(), unknown.getKnownPropertyIds());
-        }
-        if (cause instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
-            return field(mismatch) + " must be " + expected(mismatch.getTargetType());
-        }
-        if (cause instanceof InputCoercionException) {
-            return "A number in the body is out of range";
-        }
-        if (cause instanceof StreamReadException syntax && syntax.getLocation() != null) {
-            return "The body is not valid JSON at line %d, column %d: %s"
-                    .formatted(
-                            syntax.getLocation().getLineNr(),
-                            syntax.getLocation().getColumnNr(),
-                            syntax.getOriginalMessage().replaceFirst(" \\(start marker.*", ""));
-        }
-        if (cause instanceof DatabindException other) {
-            return field(other) + ": " + other.getOriginalMessage();
-        }
-        return "The body must be one JSON object";
+        return switch (cause) {
+            case UnrecognizedPropertyException unknown ->
+                "Unknown field '%s'; allowed: %s".formatted(unknown.getPropertyName(), unknown.getKnownPropertyIds());
+            case MismatchedInputException mismatch
+            when mismatch.getTargetType() != null -> field(mismatch) + " must be " + expected(mismatch.getTargetType());
+            case InputCoercionException _ -> "A number in the body is out of range";
+            case StreamReadException syntax
+            when syntax.getLocation() != null ->
+                "The body is not valid JSON at line %d, column %d: %s"
+                        .formatted(
+                                syntax.getLocation().getLineNr(),
+                                syntax.getLocation().getColumnNr(),
+                                syntax.getOriginalMessage().replaceFirst(" \\(start marker.*", ""));
+            case DatabindException other -> field(other) + ": " + other.getOriginalMessage();
+            case null, default -> "The body must be one JSON object";
+        };
     }
 
     private static String field(JacksonException e) {

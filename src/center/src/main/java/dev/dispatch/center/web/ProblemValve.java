@@ -12,9 +12,6 @@ import org.springframework.http.MediaType;
 
 /** Answers requests that Tomcat rejects before they reach the application with problem details. */
 class ProblemValve extends ErrorReportValve {
-    private static final String PROBLEM = """
-            {"status":%d,"title":"%s","detail":"The request is malformed, or its headers exceed 32 KB. Check its URL and headers; \
-            in a browser, delete the cookies of this host."}""";
 
     @Override
     protected void report(Request request, Response response, @Nullable Throwable throwable) {
@@ -26,7 +23,9 @@ class ProblemValve extends ErrorReportValve {
         try {
             PrintWriter writer = response.getReporter();
             if (writer != null) {
-                writer.write(PROBLEM.formatted(status.value(), status.getReasonPhrase()));
+                writer.write("""
+            {"status":%d,"title":"%s","detail":"The request is malformed, or its headers exceed 32 KB. Check its URL and headers; \
+            in a browser, delete the cookies of this host."}""".formatted(status.value(), status.getReasonPhrase()));
                 response.finishResponse();
             }
         } catch (IOException e) {

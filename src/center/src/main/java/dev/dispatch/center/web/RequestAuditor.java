@@ -69,7 +69,7 @@ public class RequestAuditor {
      * ten seconds, with the number of those that were skipped.
      */
     public void addFailure(String user, Action action, String subject) {
-        Bucket limit = limits.computeIfAbsent(action, unused -> rateLimit(20, Duration.ofSeconds(10)));
+        Bucket limit = limits.computeIfAbsent(action, _ -> rateLimit(20, Duration.ofSeconds(10)));
         if (limit.tryConsume(1)) {
             Integer others = skipped.remove(action);
             add(user, action, Outcome.FAILURE, subject, others == null ? "" : ", after %d others".formatted(others));

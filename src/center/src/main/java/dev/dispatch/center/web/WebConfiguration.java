@@ -23,7 +23,6 @@ import org.springframework.util.FileSystemUtils;
 /** Configures the web server. */
 @Configuration(proxyBeanMethods = false)
 class WebConfiguration {
-    private static final int FIRST_JDK_WITH_VIRTUAL_THREADS = 21;
     private static final int SEND_BUFFER = 128 * 1024;
 
     @Bean
@@ -51,12 +50,10 @@ class WebConfiguration {
     }
 
     /**
-     * Spring Boot would decide this when it computes bean definitions at build time, but the jar may run on another
-     * JDK.
+     * Spring Boot would decide this when it computes bean definitions at build time, so users could not switch it off.
      */
     static void useVirtualThreads(TomcatServletWebServerFactory factory, Environment environment) {
-        if (Runtime.version().feature() >= FIRST_JDK_WITH_VIRTUAL_THREADS
-                && environment.getProperty("spring.threads.virtual.enabled", boolean.class, true)) {
+        if (environment.getProperty("spring.threads.virtual.enabled", boolean.class, true)) {
             factory.addProtocolHandlerCustomizers(
                     handler -> handler.setExecutor(new VirtualThreadExecutor("tomcat-handler-")));
         }

@@ -44,7 +44,8 @@ class BeyondLoopbackIT {
         await().atMost(Duration.ofSeconds(150)).until(() -> center.output().contains("is ready"));
 
         // A member without TLS would return this greeting of Hazelcast
-        String greet = "exec 3<>/dev/tcp/10.0.0.1/%d && printf HZC >&3 && head -c 3 <&3";
-        assertThat(center.inNetwork(greet.formatted(cluster.firstMemberPort()))).isEqualTo("TLS");
+        String greet =
+                "exec 3<>/dev/tcp/10.0.0.1/%d && printf HZC >&3 && head -c 3 <&3".formatted(cluster.firstMemberPort());
+        assertThat(center.inNetwork(greet)).isEqualTo("TLS");
     }
 }

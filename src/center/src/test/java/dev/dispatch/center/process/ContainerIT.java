@@ -333,7 +333,7 @@ class ContainerIT {
         awaitOneCluster(centers);
         List<String> oldestFirst = centers.get(0).api().get("/api/centers").findValuesAsString("city");
         return centers.stream()
-                .sorted(Comparator.comparing(center -> oldestFirst.indexOf(center.city())))
+                .sorted(Comparator.comparingInt(center -> oldestFirst.indexOf(center.city())))
                 .toList();
     }
 

@@ -33,7 +33,7 @@ final class CreatingClients implements AutoCloseable {
         this.terminates = terminates;
         clients = Executors.newScheduledThreadPool(centers.size());
         for (CenterApi center : centers) {
-            var unused = clients.scheduleWithFixedDelay(() -> work(center), 0, 20, TimeUnit.MILLISECONDS);
+            var _ = clients.scheduleWithFixedDelay(() -> work(center), 0, 20, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -83,10 +83,10 @@ class MavenWrapperTests {
     @Test
     void installedMavenRunsWithoutRetries() throws IOException {
         install("java");
-        script("bin/mvn", "echo Apache Maven 3.8.7 \"$@\"");
+        script("bin/mvn", "echo Apache Maven 3.10.0 \"$@\"");
         Files.delete(folder.resolve("maven.tar.gz"));
 
-        assertThat(mvnw(0)).doesNotContain("retrying").endsWith("Apache Maven 3.8.7 verify\n");
+        assertThat(mvnw(0)).doesNotContain("retrying").endsWith("Apache Maven 3.10.0 verify\n");
     }
 
     @Test
@@ -94,7 +94,7 @@ class MavenWrapperTests {
         install("curl");
         Files.delete(folder.resolve("maven.tar.gz"));
 
-        assertThat(mvnw(1).lines()).hasSize(7).last().asString().contains("404", "no Maven 3.8 or newer is installed");
+        assertThat(mvnw(1).lines()).hasSize(7).last().asString().contains("404", "no Maven 3.10 or newer is installed");
         assertThat(folder.resolve(".m2/wrapper/dists")).isEmptyDirectory();
     }
 

@@ -45,7 +45,7 @@ final class RetryingClients implements AutoCloseable {
         this.prefix = prefix;
         this.centers = centers;
         for (int client = 0; client < CLIENTS; client++) {
-            var unused = clients.scheduleWithFixedDelay(this::work, 0, 150, TimeUnit.MILLISECONDS);
+            var _ = clients.scheduleWithFixedDelay(this::work, 0, 150, TimeUnit.MILLISECONDS);
         }
     }
 

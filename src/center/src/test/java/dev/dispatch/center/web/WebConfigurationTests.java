@@ -46,9 +46,8 @@ class WebConfigurationTests {
     }
 
     @Test
-    void requestsUseVirtualThreadsIfTheJdkHasThem() {
-        assertThat(hasVirtualThreads(new MockEnvironment()))
-                .isEqualTo(Runtime.version().feature() >= 21);
+    void requestsUseVirtualThreads() {
+        assertThat(hasVirtualThreads(new MockEnvironment())).isTrue();
     }
 
     @Test
@@ -58,9 +57,9 @@ class WebConfigurationTests {
         assertThat(hasVirtualThreads(environment)).isFalse();
     }
 
-    /** With this setting, Spring Boot has other beans on a JDK with virtual threads than on one without. */
+    /** With this setting, the build would compute beans that always use virtual threads. */
     @Test
-    void beanDefinitionsDoNotDependOnTheJdkOfTheBuild() throws IOException {
+    void beanDefinitionsDoNotFixTheKindOfThreads() throws IOException {
         assertThat(new YamlPropertySourceLoader()
                         .load("application", new ClassPathResource("dispatch/application.yaml")))
                 .noneMatch(settings -> settings.containsProperty("spring.threads.virtual.enabled"));

@@ -91,7 +91,7 @@ class WorkersAutoConfiguration {
     @Conditional(Enabled.class)
     @ConditionalOnBean(Program.class)
     ProgramMember dispatchMember(Engine engine, ApplicationContext application) {
-        var unused = application.getBeansOfType(Workers.class); // each of them adds its kind to the engine
+        var _ = application.getBeansOfType(Workers.class); // each of them adds its kind to the engine
         return new ProgramMember(engine, application);
     }
 

@@ -215,7 +215,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
 
     @Override
     public void requireOpen() {
-        var unused = accepting();
+        var _ = accepting();
     }
 
     /** A stopped instance cannot measure the heaps. Its rows wait in the outbox until there is room. */

@@ -87,7 +87,7 @@ final class StateUpdater<S> {
     CommandHandler.UpdateResult edit(WorkerSnapshot worker, byte[] json) {
         Decoded<S> edited = kind.codec().readEdited(json, WorkerEntry.of(worker).state());
         try {
-            var unused = kind.timing(edited.state());
+            var _ = kind.timing(edited.state());
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
                     "The state has no schedule: " + CauseChain.of(e).message(), e);

@@ -76,7 +76,7 @@ public final class KindPauses {
             @Override
             public void memberAdded(MembershipEvent event) {
                 if (!known().all().isEmpty()) {
-                    var unused = exchangeWith(event.getMember());
+                    var _ = exchangeWith(event.getMember());
                 }
             }
         });
@@ -103,7 +103,7 @@ public final class KindPauses {
     public void set(String kind, boolean isPaused, String user) {
         KindPause change = decide(kind, isPaused, user);
         store.accept(change);
-        var unused = merge(new Known(List.of(change)));
+        var _ = merge(new Known(List.of(change)));
         for (Member peer : member.getCluster().getMembers()) {
             var ignored = exchangeWith(peer);
         }

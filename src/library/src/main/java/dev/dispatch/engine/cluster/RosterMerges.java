@@ -97,7 +97,7 @@ public class RosterMerges implements Gate.MergeProgress, LifecycleListener, Auto
     private void mergeUntilDone() {
         runLogged(this::mergeAll);
         if (!rejoining && inProgress() && !thread.isShutdown()) {
-            var unused = thread.schedule(this::mergeUntilDone, RETRY_SECONDS, TimeUnit.SECONDS);
+            var _ = thread.schedule(this::mergeUntilDone, RETRY_SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -116,7 +116,7 @@ public class RosterMerges implements Gate.MergeProgress, LifecycleListener, Auto
     private void send(Queue<Supplier<CompletionStage<Boolean>>> merges, int since) {
         List<CompletableFuture<?>> answers = new ArrayList<>();
         merges.forEach(merge -> runLogged(() -> answers.add(merge.get()
-                .thenRun(() -> merges.removeIf(each -> each == merge && started.get() == since))
+                .thenRun(() -> merges.removeIf(each -> each.equals(merge) && started.get() == since))
                 .toCompletableFuture())));
         runLogged(() -> CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)

@@ -140,7 +140,7 @@ public final class RosterRequests {
     }
 
     public void fireAndForget(RosterId id, EntryProcessor<Integer, WorkerRoster, ?> command) {
-        var unused = rosters.submit(id, command)
+        var _ = rosters.submit(id, command)
                 .whenCompleteAsync(
                         (answer, failure) -> {
                             if (failure != null) {
@@ -209,7 +209,7 @@ public final class RosterRequests {
     /** A slow roster answers the earlier request first. Only a failure of the repetition counts. */
     private static CompletableFuture<?> either(CompletableFuture<?> earlier, CompletableFuture<?> repetition) {
         CompletableFuture<@Nullable Object> first = repetition.thenApplyAsync(answer -> answer, Runnable::run);
-        var unused = earlier.thenAcceptAsync(first::complete, Runnable::run);
+        var _ = earlier.thenAcceptAsync(first::complete, Runnable::run);
         return first;
     }
 
@@ -219,7 +219,7 @@ public final class RosterRequests {
         while (!answers.isEmpty()) {
             try {
                 // Answers mostly arrive in order, so this thread wakes only once
-                answers.get(answers.size() - 1).get(QUIET_MILLIS, TimeUnit.MILLISECONDS);
+                answers.getLast().get(QUIET_MILLIS, TimeUnit.MILLISECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 // The caller looks at each answer
             } catch (InterruptedException e) {

@@ -63,7 +63,7 @@ public final class ServedRosters {
                 batches.add(new ArrayList<>());
                 rows = 0;
             }
-            batches.get(batches.size() - 1).add(roster.getKey());
+            batches.getLast().add(roster.getKey());
             rows += roster.getValue();
         }
         return batches;

@@ -209,8 +209,7 @@ public record WorkerPager(RosterClient client, SortKeys<?> sortKeys, Semaphore d
                 .filter(entry -> {
                     List<WorkerSnapshot> workers = entry.getValue().workers();
                     boolean hasMore = workers.size() < entry.getValue().available();
-                    return hasMore
-                            && (last.isEmpty() || order.compare(workers.get(workers.size() - 1), last.get()) < 0);
+                    return hasMore && (last.isEmpty() || order.compare(workers.getLast(), last.get()) < 0);
                 })
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());

@@ -64,7 +64,7 @@ class LivenessCheck {
 
     void start() {
         running = true;
-        var unused = checks.repeat(this::checkMember, Duration.ZERO, CHECK_INTERVAL);
+        var _ = checks.repeat(this::checkMember, Duration.ZERO, CHECK_INTERVAL);
     }
 
     void stop() {

@@ -109,7 +109,7 @@ class MembershipEvents implements MembershipListener {
             events.publishEvent(e);
         } catch (HazelcastException e) {
             // For example, the cluster has split again
-            var unused = thread.schedule(this::renewClaim, RETRY_INTERVAL);
+            var _ = thread.schedule(this::renewClaim, RETRY_INTERVAL);
             throw e;
         }
     }

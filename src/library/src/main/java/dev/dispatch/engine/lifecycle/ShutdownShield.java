@@ -35,7 +35,7 @@ public final class ShutdownShield {
     private static void run(String name, Runnable steps) {
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         Thread thread = new Thread(steps, name);
-        thread.setUncaughtExceptionHandler((unused, thrown) -> failure.set(thrown));
+        thread.setUncaughtExceptionHandler((_, thrown) -> failure.set(thrown));
         thread.start();
         boolean isInterrupted = false;
         while (thread.isAlive()) {

@@ -25,7 +25,7 @@ public final class StartupLog {
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "dispatch-start-log"));
         try {
-            var unused = timer.scheduleWithFixedDelay(
+            var _ = timer.scheduleWithFixedDelay(
                     () -> log.info("The start is waiting for {}", awaited.get()),
                     interval.toMillis(),
                     interval.toMillis(),

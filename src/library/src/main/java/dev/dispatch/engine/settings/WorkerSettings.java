@@ -24,7 +24,7 @@ import org.springframework.util.unit.DataSize;
  * @param retryAfter the pause after the first failed attempt; each further one is twice as long
  * @param maxRetryAfter the longest pause
  * @param maxState the largest state
- * @param virtualThreads whether turns run on virtual threads, for kinds that only wait; needs Java 21
+ * @param virtualThreads whether turns run on virtual threads, for kinds that only wait
  * @param awaitStore whether a turn begins only when the store has the result of the last one; ignored without a store
  * @param keepEnded how long a finished or terminated worker can be found
  * @param maxAttempts after how many failed attempts a turn or a message is given up; null for the defaults

@@ -259,7 +259,7 @@ public class Database {
      */
     public String qualify(String sql) {
         if (!names.isLocated()) {
-            var unused = query(this::tables);
+            var _ = query(this::tables);
         }
         return names.qualify(dialect(), sql);
     }

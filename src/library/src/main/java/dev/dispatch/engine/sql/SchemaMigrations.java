@@ -14,14 +14,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * @param scripts their names, from version 1 on: "first_one" is {@code V1__first_one.sql}
  */
 public record SchemaMigrations(String folder, String history, List<String> scripts) {
-    private static final String CREATE_HISTORY = """
-            CREATE TABLE IF NOT EXISTS %s (installed_rank INT NOT NULL PRIMARY KEY, version VARCHAR(50), \
-            description VARCHAR(200) NOT NULL, type VARCHAR(20) NOT NULL, script VARCHAR(1000) NOT NULL, checksum INT, \
-            installed_by VARCHAR(100) NOT NULL, installed_on %s NOT NULL, execution_time INT NOT NULL, success BOOLEAN NOT NULL)""";
-
-    private static final String RECORD = """
-            INSERT INTO %1$s (installed_rank, version, description, type, script, checksum, installed_by, execution_time, success) \
-            SELECT coalesce(max(installed_rank), 0) + 1, ?, ?, 'SQL', ?, ?, 'dispatch', 0, true FROM %1$s""";
 
     public int latest() {
         return scripts.size();
@@ -71,7 +63,10 @@ public record SchemaMigrations(String folder, String history, List<String> scrip
         Dialect dialect = database.dialect();
         database.writeExclusively(jdbc -> {
             Optional<String> timestamp = dialect.historyTimestampType();
-            timestamp.ifPresent(type -> jdbc.execute(CREATE_HISTORY.formatted(history, type)));
+            timestamp.ifPresent(type -> jdbc.execute("""
+            CREATE TABLE IF NOT EXISTS %s (installed_rank INT NOT NULL PRIMARY KEY, version VARCHAR(50), \
+            description VARCHAR(200) NOT NULL, type VARCHAR(20) NOT NULL, script VARCHAR(1000) NOT NULL, checksum INT, \
+            installed_by VARCHAR(100) NOT NULL, installed_on %s NOT NULL, execution_time INT NOT NULL, success BOOLEAN NOT NULL)""".formatted(history, type)));
             int recorded = timestamp.isPresent() ? version(database, jdbc) : latest();
             int version = present.applyAsInt(jdbc);
             for (String path : after(version, dialect)) {
@@ -80,7 +75,9 @@ public record SchemaMigrations(String folder, String history, List<String> scrip
                 String description = scripts.get(version++).replace('_', ' ');
                 if (isRecorded && version > recorded) {
                     jdbc.update(
-                            RECORD.formatted(history),
+                            """
+            INSERT INTO %1$s (installed_rank, version, description, type, script, checksum, installed_by, execution_time, success) \
+            SELECT coalesce(max(installed_rank), 0) + 1, ?, ?, 'SQL', ?, ?, 'dispatch', 0, true FROM %1$s""".formatted(history),
                             String.valueOf(version),
                             description,
                             script.fileName(),

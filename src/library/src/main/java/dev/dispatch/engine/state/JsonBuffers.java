@@ -34,7 +34,7 @@ final class JsonBuffers {
     }
 
     private static BufferRecycler ofThisThread() {
-        return RECYCLERS[(int) (Thread.currentThread().getId() % RECYCLERS.length)];
+        return RECYCLERS[(int) (Thread.currentThread().threadId() % RECYCLERS.length)];
     }
 
     private static final class Input extends ByteArrayInputStream implements BufferRecycler.Gettable {

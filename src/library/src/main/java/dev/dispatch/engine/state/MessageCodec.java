@@ -6,7 +6,6 @@ import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.state.exact.ReadReport;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -165,16 +164,12 @@ public final class MessageCodec {
         if (type.isSealed()) {
             return List.of(type.getPermittedSubclasses());
         }
-        List<Class<?>> subtypes = new ArrayList<>();
         JsonSubTypes listed = type.getDeclaredAnnotation(JsonSubTypes.class);
-        if (listed != null) {
-            for (JsonSubTypes.Type subtype : listed.value()) {
-                if (subtype.value() != type && type.isAssignableFrom(subtype.value())) {
-                    subtypes.add(subtype.value());
-                }
-            }
-        }
-        return subtypes;
+        return Stream.ofNullable(listed)
+                .flatMap(annotation -> Stream.of(annotation.value()))
+                .<Class<?>>map(JsonSubTypes.Type::value)
+                .filter(subtype -> subtype != type && type.isAssignableFrom(subtype))
+                .toList();
     }
 
     /**

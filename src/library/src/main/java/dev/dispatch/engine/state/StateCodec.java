@@ -267,7 +267,7 @@ public final class StateCodec<S> {
     private ReadReport reportOfOwnJson(S state) {
         ReadReport report = new ReadReport();
         try {
-            var unused = parse(reader, writeChecked(state, null, false), report);
+            var _ = parse(reader, writeChecked(state, null, false), report);
         } catch (IllegalArgumentException | JacksonException e) {
             // This version cannot have written the state, so the caller reports all that it has found
         }
@@ -286,7 +286,7 @@ public final class StateCodec<S> {
     ReadReport inspect(byte[] json) {
         ReadReport report = new ReadReport();
         try {
-            var unused = parse(nameCheckingReader, json, report);
+            var _ = parse(nameCheckingReader, json, report);
         } catch (RuntimeException e) {
             // The names were checked before a constructor could miss a value. Other failures are for read to report
         }

@@ -692,7 +692,7 @@ public final class CommitLoop implements Committer {
                     "{} has changes that this instance has missed; loading these workers again",
                     table.database().place);
         }
-        var unused = requests.submit(
+        var _ = requests.submit(
                 stale.keySet(),
                 id -> new SaveCommand.Unload(
                         Objects.requireNonNull(stale.get(id)).load()));

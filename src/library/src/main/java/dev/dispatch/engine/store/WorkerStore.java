@@ -309,7 +309,7 @@ public final class WorkerStore {
     /** Saves all changes of an {@linkplain #isolate isolated} test, and leaves the tables to other tests. */
     public void pause() {
         commitLoop().setPaused(true);
-        var unused = awaitSaved();
+        var _ = awaitSaved();
     }
 
     /** Loads the workers again, as other tests have left them. If changes cannot be saved, all stay in memory. */

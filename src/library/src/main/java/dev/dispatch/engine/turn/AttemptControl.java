@@ -48,7 +48,7 @@ final class AttemptControl {
     /** Ends the attempt, and clears the interrupt of the calling thread. */
     synchronized void end() {
         thread = null;
-        var unused = Thread.interrupted();
+        var _ = Thread.interrupted();
     }
 
     /** Why the attempt was interrupted; null if it was not. */

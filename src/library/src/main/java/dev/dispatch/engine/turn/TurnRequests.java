@@ -124,6 +124,7 @@ final class TurnRequests {
         }
 
         /** Reads the value again if a failed try has had this object, because that try may have modified it. */
+        @SuppressWarnings("ReferenceEquality") // only that very object can be modified
         @Nullable
         Object forTry(@Nullable Object given) {
             if (ofFailedTries.stream().noneMatch(value -> value == given)) {

@@ -143,7 +143,7 @@ class ReplicatingClientTests {
         load(1);
         enlist("memory");
         WorkerSnapshot read = Objects.requireNonNull(backup.find("Ada"));
-        var unused = update(read).run(cluster.roster()); // the backup misses this change
+        var _ = update(read).run(cluster.roster()); // the backup misses this change
 
         int answer = hasStore
                 ? call("stored", update(read))

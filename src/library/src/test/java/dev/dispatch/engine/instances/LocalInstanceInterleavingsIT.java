@@ -30,7 +30,7 @@ class LocalInstanceInterleavingsIT {
 
             Interleavings.runAll(center::announce, center::announceAgain, () -> center.become(Instance.State.LEAVING));
 
-            return announced.get(announced.size() - 1);
+            return announced.getLast();
         });
     }
 
@@ -44,6 +44,7 @@ class LocalInstanceInterleavingsIT {
                 HazelcastInstance.class, Map.of("getCluster", stub(Cluster.class, Map.of("getLocalMember", member))));
     }
 
+    @SuppressWarnings("ReferenceEquality") // it implements equals
     private static <T> T stub(Class<T> type, Map<String, Object> results) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (stub, method, arguments) -> switch (method.getName()) {

@@ -54,6 +54,6 @@ class ClusterClockTests {
 
     private void pass(long time) {
         millis += time;
-        var unused = clock.millis();
+        var _ = clock.millis();
     }
 }

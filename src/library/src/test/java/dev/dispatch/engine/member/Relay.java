@@ -28,7 +28,7 @@ public final class Relay implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     public Relay(int target) throws IOException {
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             while (true) {
                 Socket caller = server.accept();
                 if (ignoresNext.getAndSet(false)) {
@@ -82,7 +82,7 @@ public final class Relay implements AutoCloseable {
 
     private void forward(Socket from, Socket to, ByteArrayOutputStream record, ByteArrayOutputStream request) {
         records.add(record);
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             try (from;
                     to) {
                 byte[] bytes = new byte[1_000]; // splits the records of TLS

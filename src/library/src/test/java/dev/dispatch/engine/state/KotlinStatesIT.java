@@ -110,7 +110,7 @@ class KotlinStatesIT {
                 "-no-stdlib",
                 "-no-reflect",
                 "-jvm-target",
-                "17",
+                "25",
                 "-cp",
                 libraries,
                 "-d",

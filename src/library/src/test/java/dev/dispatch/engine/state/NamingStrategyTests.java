@@ -71,7 +71,7 @@ class NamingStrategyTests {
             for (JsonMapper reader : mappers) {
                 assertThat(codec(reader, Site.class).namingMismatch(stored) == null)
                         .as(Codecs.text(stored))
-                        .isEqualTo(reader == writer);
+                        .isEqualTo(reader.equals(writer));
             }
         }
     }

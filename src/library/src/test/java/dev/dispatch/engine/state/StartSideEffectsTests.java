@@ -599,7 +599,7 @@ class StartSideEffectsTests {
     private static List<String> callsOfTheCodec(JsonMapper.Builder builder, Class<?> nested) {
         JsonMapper mapper = builder.build();
         JavaType state = mapper.getTypeFactory().constructParametricType(Nesting.class, nested);
-        var unused = new StateCodec<>(mapper, state).fingerprint();
+        var _ = new StateCodec<>(mapper, state).fingerprint();
         return calls;
     }
 
@@ -637,7 +637,7 @@ class StartSideEffectsTests {
     }
 
     private static <S> List<String> callsAtTheStart(JsonMapper.Builder mapper, Class<S> type) {
-        var unused = new TestWorkers<>((state, turn) -> state, type, Instant.EPOCH, mapper.build());
+        var _ = new TestWorkers<>((state, turn) -> state, type, Instant.EPOCH, mapper.build());
         assertThat(Codecs.codec(mapper.build(), type).fingerprint()).isNotEmpty();
         return calls;
     }

@@ -367,7 +367,7 @@ class UnknownFieldsTests {
 
     record Sorted(List<Item> items) {
         Sorted {
-            items = items.stream().sorted(Comparator.comparing(Item::id)).toList();
+            items = items.stream().sorted(Comparator.comparingInt(Item::id)).toList();
         }
     }
 

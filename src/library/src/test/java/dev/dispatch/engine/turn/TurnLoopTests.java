@@ -376,7 +376,7 @@ class TurnLoopTests {
         gates = List.of(new PoolGate(
                 new ApplicationPool("dataSource", List.of("key"), () -> 2, active::get, () -> 0, mock()), () -> now));
         // A turn of another kind holds one of the two connections, and never ends
-        var unused = new PoolLimit("other", gates, 1, () -> now).openTicket();
+        var _ = new PoolLimit("other", gates, 1, () -> now).openTicket();
         TransactionSynchronizationManager.getResource("key");
         active.incrementAndGet();
         Set<Thread> begun = ConcurrentHashMap.newKeySet();

@@ -152,7 +152,7 @@ class ConsoleBrowserTests {
             assertFitsAPhone(browser);
 
             String name = others.self().name();
-            var unused = SpringApplication.exit(other);
+            var _ = SpringApplication.exit(other);
             browser.show(CONSOLE).awaitText("#left", name + " left the cluster at ");
             browser.awaitText("#left", " overdue.");
             browser.awaitText(".departed .condition", "Left");

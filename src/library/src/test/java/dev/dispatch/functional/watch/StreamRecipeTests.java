@@ -71,30 +71,6 @@ class StreamRecipeTests {
     private static final Pattern ROUTE = Pattern.compile("(?s)```java\n(.*?)```");
     private static final Pattern SETTING = Pattern.compile("`(spring\\.[\\w.-]+=\\w+)`");
 
-    /** The route queries first, as one that checks the viewer's rights does. */
-    private static final String CONTROLLER = """
-            import dev.dispatch.functional.watch.StreamRecipeTests.Auction;
-            import dev.dispatch.worker.*;
-            import jakarta.persistence.EntityManagerFactory;
-            import jakarta.servlet.http.HttpServletResponse;
-            import java.io.IOException;
-            import java.util.concurrent.*;
-            import org.springframework.core.task.SimpleAsyncTaskExecutor;
-            import org.springframework.orm.jpa.SharedEntityManagerCreator;
-            import org.springframework.web.bind.annotation.*;
-            import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
-
-            @RestController
-            record PriceController(Workers<Auction> auctions, EntityManagerFactory jpa) {
-                @ModelAttribute
-                void checkRights() {
-                    SharedEntityManagerCreator.createSharedEntityManager(jpa).createNativeQuery("SELECT 1").getResultList();
-                }
-
-                %s
-            }
-            """;
-
     @RegisterExtension
     final DispatchExtension dispatch = new DispatchExtension();
 
@@ -180,8 +156,10 @@ class StreamRecipeTests {
             socket.setSoTimeout((int) PatientWaits.LIMIT.toMillis());
             lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
             viewers.add(this);
-            String request = "GET /auctions/%s/price HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
-            socket.getOutputStream().write(request.formatted(lot).getBytes(UTF_8));
+            socket.getOutputStream()
+                    .write("GET /auctions/%s/price HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
+                            .formatted(lot)
+                            .getBytes(UTF_8));
         }
 
         long nextPrice() throws IOException {
@@ -197,8 +175,7 @@ class StreamRecipeTests {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         String section = find(SECTION, Files.readString(Path.of("docs/library/workers.md")))[0];
-        Class<?> controller =
-                RecipeCompiler.compile(folder, "PriceController", CONTROLLER.formatted(find(ROUTE, section)[0]));
+        Class<?> controller = RecipeCompiler.compile(folder, "PriceController", controller(find(ROUTE, section)[0]));
         var instance = dispatch.application(Application.class)
                 .sources(controller)
                 .singleton("database", pool)
@@ -308,5 +285,31 @@ class StreamRecipeTests {
         } finally {
             delays.reading.complete(true);
         }
+    }
+
+    /** The route queries first, as one that checks the viewer's rights does. */
+    private static String controller(Object route) {
+        return """
+            import dev.dispatch.functional.watch.StreamRecipeTests.Auction;
+            import dev.dispatch.worker.*;
+            import jakarta.persistence.EntityManagerFactory;
+            import jakarta.servlet.http.HttpServletResponse;
+            import java.io.IOException;
+            import java.util.concurrent.*;
+            import org.springframework.core.task.SimpleAsyncTaskExecutor;
+            import org.springframework.orm.jpa.SharedEntityManagerCreator;
+            import org.springframework.web.bind.annotation.*;
+            import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
+
+            @RestController
+            record PriceController(Workers<Auction> auctions, EntityManagerFactory jpa) {
+                @ModelAttribute
+                void checkRights() {
+                    SharedEntityManagerCreator.createSharedEntityManager(jpa).createNativeQuery("SELECT 1").getResultList();
+                }
+
+                %s
+            }
+            """.formatted(route);
     }
 }

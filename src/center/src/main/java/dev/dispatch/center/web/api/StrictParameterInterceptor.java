@@ -28,7 +28,7 @@ class StrictParameterInterceptor implements HandlerInterceptor {
             List<String> known = Arrays.stream(method.getMethodParameters())
                     .flatMap(StrictParameterInterceptor::names)
                     .toList();
-            var unused = BadRequest.ifInvalid(() -> requireKnown(request.getQueryString(), known));
+            var _ = BadRequest.ifInvalid(() -> requireKnown(request.getQueryString(), known));
         }
         return true;
     }

@@ -116,7 +116,7 @@ class HostAndOriginFilter extends OncePerRequestFilter {
 
     /** Logs each text once a minute at most, so that nobody can flood the log. */
     private void log(String text, HttpServletRequest request) {
-        Bucket limit = logged.computeIfAbsent(text, unused -> RequestAuditor.rateLimit(1, Duration.ofMinutes(1)));
+        Bucket limit = logged.computeIfAbsent(text, _ -> RequestAuditor.rateLimit(1, Duration.ofMinutes(1)));
         if (limit.tryConsume(1)) {
             log.warn(
                     "Request from {}, with Host {} and Origin {}: {}",

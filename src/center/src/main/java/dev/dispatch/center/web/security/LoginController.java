@@ -169,8 +169,10 @@ record LoginController(
 
     private static void showLogin(HttpServletResponse response, Reason reason, String to, @Nullable String typed) {
         String name = Objects.requireNonNullElse(typed, "");
-        String page = "/login?problem=%s&to=%s&typed=%s";
-        seeOther(response, page.formatted(reason, UriUtils.encode(to, UTF_8), UriUtils.encode(name, UTF_8)));
+        seeOther(
+                response,
+                "/login?problem=%s&to=%s&typed=%s"
+                        .formatted(reason, UriUtils.encode(to, UTF_8), UriUtils.encode(name, UTF_8)));
     }
 
     private static void seeOther(HttpServletResponse response, String address) {

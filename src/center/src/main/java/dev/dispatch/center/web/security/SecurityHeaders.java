@@ -20,8 +20,6 @@ import org.springframework.stereotype.Component;
 @Component
 record SecurityHeaders(AllowedHosts hosts, Centers centers) {
     private static final RequestMatcher SWAGGER_UI = pathPattern("/swagger-ui/**");
-    private static final String POLICY = "default-src 'none'; script-src 'self'; base-uri 'none'; "
-            + "frame-ancestors 'none'; connect-src 'self'%s; form-action 'self'%s; ";
 
     /** The hash of the style of Turbo's progress bar; a browser test fails with the new hash if Turbo changes it. */
     private static final String PROGRESS_BAR = "'sha256-WAyOw4V+FqDc35lQPyRADLBWbuNK8ahvYEaQIYF1+Ps='";
@@ -47,7 +45,10 @@ record SecurityHeaders(AllowedHosts hosts, Centers centers) {
                 ? "style-src 'self' 'unsafe-inline'; img-src 'self' data:"
                 : "style-src 'self' " + PROGRESS_BAR + "; img-src 'self'";
         String http = otherCenters(request, "http");
-        return POLICY.formatted(http + otherCenters(request, "ws"), http) + styles;
+        return ("default-src 'none'; script-src 'self'; base-uri 'none'; "
+                                + "frame-ancestors 'none'; connect-src 'self'%s; form-action 'self'%s; ")
+                        .formatted(http + otherCenters(request, "ws"), http)
+                + styles;
     }
 
     /**

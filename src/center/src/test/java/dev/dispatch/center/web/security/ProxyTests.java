@@ -53,7 +53,7 @@ class ProxyTests extends LoginCenterTest {
     private static final Pattern RECIPE = Pattern.compile("(?s)```nginx\n(.*?)```");
 
     /** The ways in which nginx is configured. */
-    private enum Variant {
+    enum Variant {
         TLS("", ""),
         PLAIN("ssl", ""),
         /** Sends the name of the upstream as Host. */

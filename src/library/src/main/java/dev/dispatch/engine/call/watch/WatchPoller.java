@@ -114,7 +114,7 @@ public final class WatchPoller {
             return;
         }
         var answer = client.queryOnce(key, new FindWorkers(page));
-        var unused = answer.whenComplete((found, failure) -> poller.execute(() -> {
+        var _ = answer.whenComplete((found, failure) -> poller.execute(() -> {
             if (failure != null) { // the instance itself reports why it cannot act
                 log.debug("Cannot read the watched workers {}; retrying", page, failure);
             }

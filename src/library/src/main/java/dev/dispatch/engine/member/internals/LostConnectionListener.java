@@ -45,7 +45,7 @@ record LostConnectionListener(Node node, Predicate<Address> probe) implements Co
 
     private void scheduleCheck(Address address, long delayMillis) {
         try {
-            var unused = node.getNodeEngine()
+            var _ = node.getNodeEngine()
                     .getExecutionService()
                     .schedule(
                             ExecutionService.IO_EXECUTOR,

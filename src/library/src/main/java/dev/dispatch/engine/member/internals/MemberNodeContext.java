@@ -73,7 +73,7 @@ public final class MemberNodeContext extends DefaultNodeContext {
                 return endpoint -> initializer;
             }
 
-            /** The member listens by now. Not called when it joins again after a split. */
+            // The member listens by now. Not called when it joins again after a split.
             @Override
             public void beforeJoin() {
                 super.beforeJoin();
@@ -128,7 +128,7 @@ public final class MemberNodeContext extends DefaultNodeContext {
                 }
             }
 
-            /** Called after each request to join, which Hazelcast would repeat for five minutes. */
+            // Called after each request to join, which Hazelcast would repeat for five minutes.
             @Override
             public boolean isBlacklisted(Address master) {
                 if (!started && shouldRetry()) {

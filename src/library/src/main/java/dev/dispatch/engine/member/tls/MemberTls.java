@@ -86,7 +86,7 @@ public final class MemberTls {
     }
 
     /**
-     * Java 17 is ten times as fast with AES as with ChaCha20, but only in code of its optimizing compiler. Without that
+     * Java is much faster with AES than with ChaCha20, but only in code of its optimizing compiler. Without that
      * compiler, AES is so slow that a migration delays heartbeats until members are lost. So such a member does not
      * accept AES, if it has a choice.
      */

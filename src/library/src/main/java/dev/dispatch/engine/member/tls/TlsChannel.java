@@ -70,7 +70,7 @@ public final class TlsChannel {
             channel.inboundPipeline().addLast(secure.new Decoder());
             plain.initChannel(channel);
             channel.outboundPipeline().addLast(secure.new Encoder());
-            var unused = execution.schedule(secure::closeUnlessEstablished, HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+            var _ = execution.schedule(secure::closeUnlessEstablished, HANDSHAKE_SECONDS, TimeUnit.SECONDS);
         };
     }
 

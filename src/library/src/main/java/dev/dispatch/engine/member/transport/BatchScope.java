@@ -19,7 +19,7 @@ public final class BatchScope {
      * nested.
      */
     public static void run(Runnable submissions) {
-        var unused = call(() -> {
+        var _ = call(() -> {
             submissions.run();
             return true;
         });

@@ -142,7 +142,7 @@ final class Invocation {
     }
 
     private void completeBy(CompletionStage<?> retry) {
-        var unused = retry.whenCompleteAsync(
+        var _ = retry.whenCompleteAsync(
                 (value, failure) -> {
                     if (failure == null) {
                         result.complete(value);

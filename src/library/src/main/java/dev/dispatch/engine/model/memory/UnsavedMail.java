@@ -7,6 +7,7 @@ import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.value.FollowUp;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -125,7 +126,7 @@ public final class UnsavedMail {
                 selected.add(type.cast(change.item()));
             }
         }
-        return selected;
+        return Collections.unmodifiableList(selected);
     }
 
     /** Removes the changes that this checkpoint has had. The bodies of its dead letters leave the heap. */

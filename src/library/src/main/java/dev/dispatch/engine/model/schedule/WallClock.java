@@ -40,7 +40,7 @@ public final class WallClock implements InstantSource {
 
     /** A number that rises when this clock is set back. */
     public int stepsBack() {
-        var unused = instant();
+        var _ = instant();
         return stepsBack.get();
     }
 }

@@ -92,7 +92,7 @@ public final class PostgresqlDialect extends Dialect {
         String sql = select + " WHERE " + column + " = ANY (?::text[])" + PostgresqlStatements.KEEP_PLAN;
         // The settings end with the implicit transaction of the query, so a borrowed session stays unchanged.
         // With preferQueryMode=simple they end before the query, but then the server keeps no plan either
-        var unused = ((StoreJdbcTemplate) jdbc).withPrelude(CONFIGURE_LOOKUP, row -> {}, same -> {
+        var _ = ((StoreJdbcTemplate) jdbc).withPrelude(CONFIGURE_LOOKUP, row -> {}, same -> {
             same.query(
                     sql,
                     statement -> statement.setArray(1, statement.getConnection().createArrayOf("text", keys)),
@@ -128,7 +128,7 @@ public final class PostgresqlDialect extends Dialect {
     public void endStalledSaves(Database store, String table, SQLException failure) {
         if (LOCK_TIMEOUT.equals(failure.getSQLState())) {
             String qualified = store.qualify(" " + table).strip();
-            var unused = store.write(jdbc -> {
+            var _ = store.write(jdbc -> {
                 Long id = jdbc.queryForObject("SELECT ?::regclass::oid", Long.class, qualified);
                 // A role of the pool may see the table, but only the login may see and end its own sessions
                 jdbc.execute("SET LOCAL ROLE NONE");

@@ -27,13 +27,13 @@ public final class EmbeddedDatabaseCheck {
 
     /** {@code isOnlyConnection} says that the store and the application are known to share one connection. */
     static void warn(Dialect dialect, Connection connection, boolean isOnlyConnection) throws SQLException {
-        if (dialect == Dialects.H2
+        if (dialect.equals(Dialects.H2)
                 && INTERRUPTIBLE.matcher(connection.getMetaData().getURL()).lookingAt()) {
             log.warn(
                     "{} is a file that H2 closes if a turn is interrupted while it reads; begin its URL with jdbc:h2:async: instead",
                     ApplicationDatabase.PLACE);
         }
-        if (dialect == Dialects.SQLITE && !isOnlyConnection && Sqlite.defersLocks(connection)) {
+        if (dialect.equals(Dialects.SQLITE) && !isOnlyConnection && Sqlite.defersLocks(connection)) {
             log.warn(
                     "{} is SQLite, where a transaction that reads and then writes fails if the store writes in between; add transaction_mode=IMMEDIATE to its URL",
                     ApplicationDatabase.PLACE);
@@ -44,7 +44,7 @@ public final class EmbeddedDatabaseCheck {
     public static void warnOfJournalMode(Database database) {
         String fileWithoutWal =
                 "SELECT 1 FROM pragma_journal_mode, pragma_database_list WHERE name = 'main' AND file <> '' AND journal_mode <> 'wal'";
-        if (database.dialect() == Dialects.SQLITE
+        if (database.dialect().equals(Dialects.SQLITE)
                 && database.place.equals(ApplicationDatabase.PLACE)
                 && !database.query(jdbc -> jdbc.queryForList(fileWithoutWal)).isEmpty()) {
             log.warn(
@@ -56,10 +56,10 @@ public final class EmbeddedDatabaseCheck {
     /** Whether the database has no file, so that its data ends with its process. */
     public static boolean isInMemory(Database database) {
         Dialect dialect = database.dialect();
-        if (dialect != Dialects.H2 && dialect != Dialects.SQLITE) {
+        if (!dialect.equals(Dialects.H2) && !dialect.equals(Dialects.SQLITE)) {
             return false;
         }
-        String file = dialect == Dialects.H2
+        String file = dialect.equals(Dialects.H2)
                 ? "SELECT DATABASE_PATH()"
                 : "SELECT file FROM pragma_database_list WHERE name = 'main'";
         return database.query(jdbc -> !StringUtils.hasText(jdbc.queryForObject(file, String.class)));
@@ -69,7 +69,7 @@ public final class EmbeddedDatabaseCheck {
      * Whether a connection holds the write lock after a commit: SQLite's driver begins the next transaction at once.
      */
     public static boolean keepsWriteLock(Dialect dialect, Connection connection) throws SQLException {
-        return dialect == Dialects.SQLITE
+        return dialect.equals(Dialects.SQLITE)
                 && !connection.getAutoCommit()
                 && !connection.isReadOnly()
                 && !Sqlite.defersLocks(connection);

@@ -134,8 +134,7 @@ public final class StoreJdbcTemplate extends JdbcTemplate {
         /** Consumes the results of the preludes, so that the caller sees only its own. */
         private Object executeAfterPreludes(Method method, Object @Nullable [] arguments) throws Throwable {
             Statement statement = (Statement) target;
-            var unused =
-                    execute(method.getDeclaringClass().getMethod("execute", method.getParameterTypes()), arguments);
+            var _ = execute(method.getDeclaringClass().getMethod("execute", method.getParameterTypes()), arguments);
             boolean hasRows = true;
             for (Prelude prelude : preludes) {
                 readRows(statement, prelude.onRow());

@@ -98,6 +98,7 @@ public final class RoundTripCheck {
             this.json = json;
         }
 
+        @SuppressWarnings("ReferenceEquality") // an object that is its own copy needs no comparison
         @Nullable
         RoundTripDifference compare(@Nullable Object value, @Nullable Object copy, Set<String> excluded) {
             if ((value instanceof String || value instanceof Number) && value.equals(copy)) {
@@ -162,6 +163,7 @@ public final class RoundTripCheck {
             return (type == Object.class || !text.equals("{}")) && text.equals(mapper.writeValueAsString(copy));
         }
 
+        @SuppressWarnings("ReferenceEquality") // a cycle is found by identity
         private @Nullable RoundTripDifference compareFields(
                 Object value, Object copy, List<ComparedField> kept, Set<String> excluded) {
             if (!(value instanceof Record)) {

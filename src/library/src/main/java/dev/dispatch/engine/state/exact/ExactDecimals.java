@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.io.NumberOutput;
 import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
@@ -43,9 +42,7 @@ public final class ExactDecimals extends ValueSerializerModifier {
     }
 
     private static boolean looksLikeDouble(String number) {
-        double value = Double.parseDouble(number);
-        // Before Java 19, some doubles had a longer text than the shortest one
-        return number.equals(Double.toString(value)) || number.equals(NumberOutput.toString(value, true));
+        return number.equals(Double.toString(Double.parseDouble(number)));
     }
 
     private final class Serializer extends StdScalarSerializer<BigDecimal> {

@@ -43,7 +43,8 @@ final class ExactZones {
         @Override
         public ValueSerializer<?> modifySerializer(
                 SerializationConfig config, BeanDescription.Supplier bean, ValueSerializer<?> serializer) {
-            return serializer == ZonedDateTimeSerializer.INSTANCE || serializer == OffsetDateTimeSerializer.INSTANCE
+            return serializer.equals(ZonedDateTimeSerializer.INSTANCE)
+                            || serializer.equals(OffsetDateTimeSerializer.INSTANCE)
                     ? new Serializer(serializer)
                     : serializer;
         }
@@ -54,7 +55,7 @@ final class ExactZones {
                 JavaType type,
                 BeanDescription.Supplier bean,
                 ValueSerializer<?> serializer) {
-            return serializer == ZonedDateTimeKeySerializer.INSTANCE ? new KeySerializer() : serializer;
+            return serializer.equals(ZonedDateTimeKeySerializer.INSTANCE) ? new KeySerializer() : serializer;
         }
     }
 
@@ -62,8 +63,8 @@ final class ExactZones {
         @Override
         public ValueDeserializer<?> modifyDeserializer(
                 DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> deserializer) {
-            return deserializer == InstantDeserializer.ZONED_DATE_TIME
-                            || deserializer == InstantDeserializer.OFFSET_DATE_TIME
+            return deserializer.equals(InstantDeserializer.ZONED_DATE_TIME)
+                            || deserializer.equals(InstantDeserializer.OFFSET_DATE_TIME)
                     ? new Deserializer(deserializer)
                     : deserializer;
         }

@@ -332,7 +332,7 @@ final class LossDetector extends ValueDeserializerModifier {
                 public JsonToken nextToken() {
                     JsonToken token = json.nextToken();
                     if (token.isScalarValue() && (checksNull || token != JsonToken.VALUE_NULL)) {
-                        var unused = token == JsonToken.VALUE_NULL
+                        var _ = token == JsonToken.VALUE_NULL
                                 ? element.getNullValue(context)
                                 : element.deserialize(json, context);
                     }

@@ -194,7 +194,7 @@ public final class UnknownFields {
                 entries.put(key, value);
             } else {
                 keys.forEach(each -> entries.put(each, stored.get(each)));
-                String last = keys.get(keys.size() - 1);
+                String last = keys.getLast();
                 entries.put(last, carryOverInPlace(stored.get(last), known.get(key), value));
             }
         });

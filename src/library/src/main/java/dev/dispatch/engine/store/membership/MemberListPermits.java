@@ -329,7 +329,7 @@ public final class MemberListPermits implements PermitSource {
      * database can fail before all instances have read the epoch of a join.
      */
     public boolean actsWith(UUID process) {
-        var unused = permit();
+        var _ = permit();
         synchronized (this) {
             return isInSync(decision.watchdog())
                     && ClusterSide.processes(decision.view()).contains(process);

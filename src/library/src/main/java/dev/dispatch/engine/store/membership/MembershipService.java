@@ -243,7 +243,7 @@ public final class MembershipService implements InstanceDirectory {
         if (started != null) {
             return started.step();
         }
-        var unused = heartbeat.beat(Set.of());
+        var _ = heartbeat.beat(Set.of());
         return HeartbeatTimes.INTERVAL.toMillis();
     }
 

@@ -28,7 +28,7 @@ record AttemptsColumn(
     static AttemptsColumn read(@Nullable String text) {
         String lines = Objects.toString(text, "");
         Matcher head = HEAD.matcher(lines);
-        var unused = head.lookingAt(); // always true
+        var _ = head.lookingAt(); // always true
         ManualRuns runs = head.group("addsTurn") == null
                 ? ManualRuns.NONE
                 : new ManualRuns(

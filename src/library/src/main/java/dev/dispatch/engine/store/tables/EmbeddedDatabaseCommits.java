@@ -25,7 +25,7 @@ final class EmbeddedDatabaseCommits {
     }
 
     Outcome run(SaveTransaction commit) {
-        Outcome outcome = database.dialect() == Dialects.SQLITE ? runAfterPause(commit) : commit.run();
+        Outcome outcome = database.dialect().equals(Dialects.SQLITE) ? runAfterPause(commit) : commit.run();
         if (outcome instanceof Committed) {
             sync();
         }
@@ -53,11 +53,11 @@ final class EmbeddedDatabaseCommits {
      * @throws StoreException permanent if the user may not flush the file
      */
     void sync() {
-        if (database.dialect() != Dialects.H2) {
+        if (!database.dialect().equals(Dialects.H2)) {
             return;
         }
         try {
-            var unused = database.query(jdbc -> jdbc.update("CHECKPOINT SYNC"));
+            var _ = database.query(jdbc -> jdbc.update("CHECKPOINT SYNC"));
         } catch (StoreException e) {
             if (!(e.getCause() instanceof SQLException cause && Dialect.DENIED.equals(Dialects.H2.remedy(cause)))) {
                 throw e;

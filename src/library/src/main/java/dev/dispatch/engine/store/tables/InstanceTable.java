@@ -118,11 +118,10 @@ public class InstanceTable {
                 ? null
                 : listening.getAddress().getHostAddress().replaceFirst("%.*", "");
         int port = listening == null ? 0 : listening.getPort();
-        var unused = query(jdbc -> {
-            String update =
-                    "UPDATE dispatch_instances SET address = ?, port = ?, seen_at = CASE WHEN %1$s > seen_at THEN %1$s ELSE seen_at + 1 END WHERE process = ?";
+        var _ = query(jdbc -> {
             if (jdbc.update(
-                            update.formatted(now()),
+                            "UPDATE dispatch_instances SET address = ?, port = ?, seen_at = CASE WHEN %1$s > seen_at THEN %1$s ELSE seen_at + 1 END WHERE process = ?"
+                                    .formatted(now()),
                             address,
                             port,
                             self.process().toString())
@@ -147,7 +146,7 @@ public class InstanceTable {
 
     /** Records in the row of an instance that it has begun a graceful stop. */
     public void recordStop(Identity self) {
-        var unused = query(jdbc -> jdbc.update(
+        var _ = query(jdbc -> jdbc.update(
                 "UPDATE dispatch_instances SET kinds = ? WHERE process = ?",
                 STOPPING + kindsColumn(self),
                 self.process().toString()));
@@ -207,7 +206,7 @@ public class InstanceTable {
 
     /** Deletes the row of an instance, unless it has a heartbeat after this time. */
     public void delete(UUID process, long seenAt) {
-        var unused = query(jdbc -> jdbc.update(
+        var _ = query(jdbc -> jdbc.update(
                 "DELETE FROM dispatch_instances WHERE process = ? AND seen_at <= ?", process.toString(), seenAt));
     }
 
@@ -215,7 +214,7 @@ public class InstanceTable {
     public void register(String cluster, String secret) {
         if (!read().clusters().containsKey(cluster)) {
             try {
-                var unused = query(jdbc ->
+                var _ = query(jdbc ->
                         jdbc.update("INSERT INTO dispatch_cluster (name, epoch, voters) VALUES (?, 0, ' ')", cluster));
             } catch (StoreException e) {
                 if (!read().clusters().containsKey(cluster)) { // else another instance was faster
@@ -223,13 +222,13 @@ public class InstanceTable {
                 }
             }
         }
-        var unused = query(jdbc -> jdbc.update(
+        var _ = query(jdbc -> jdbc.update(
                 "UPDATE dispatch_cluster SET secret = ? WHERE name = ? AND secret IS NULL", secret, cluster));
     }
 
     /** Replaces the member list of a cluster if it still has this epoch. The list is in the column {@code voters}. */
     public void compareAndSet(String cluster, long epoch, MemberList next) {
-        var unused = query(jdbc -> jdbc.update(
+        var _ = query(jdbc -> jdbc.update(
                 "UPDATE dispatch_cluster SET epoch = ?, voters = ? WHERE name = ? AND epoch = ?",
                 next.epoch(),
                 format(next.processes()),
@@ -240,14 +239,13 @@ public class InstanceTable {
     /** Replaces the view that a process has reported. */
     public void report(UUID process, MemberList view) {
         Object[] values = {view.epoch(), format(view.processes()), process.toString()};
-        var unused = query(
-                jdbc -> jdbc.update("UPDATE dispatch_views SET epoch = ?, members = ? WHERE process = ?", values) > 0
-                        || jdbc.update("INSERT INTO dispatch_views (epoch, members, process) VALUES (?, ?, ?)", values)
-                                > 0);
+        var _ = query(jdbc -> jdbc.update("UPDATE dispatch_views SET epoch = ?, members = ? WHERE process = ?", values)
+                        > 0
+                || jdbc.update("INSERT INTO dispatch_views (epoch, members, process) VALUES (?, ?, ?)", values) > 0);
     }
 
     public void deleteReport(UUID process) {
-        var unused = query(jdbc -> jdbc.update("DELETE FROM dispatch_views WHERE process = ?", process.toString()));
+        var _ = query(jdbc -> jdbc.update("DELETE FROM dispatch_views WHERE process = ?", process.toString()));
     }
 
     /** Never empty, because H2 in its Oracle mode stores an empty text as null. */

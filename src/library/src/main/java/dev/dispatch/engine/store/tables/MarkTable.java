@@ -87,11 +87,11 @@ final class MarkTable {
      * @param moved is told how many marks each statement has moved
      */
     static void move(Dialect dialect, StatementPipeline pipeline, List<Move> moves, LongConsumer moved) {
-        if (dialect == Dialects.POSTGRESQL
+        if (dialect.equals(Dialects.POSTGRESQL)
                 && moves.size() == 1
                 && !moves.get(0).from().equals(Mark.NONE)) {
             PostgresqlDialect.addWithoutScan(pipeline, MOVE_ONE, moves.get(0).updateParameters(), moved);
-        } else if (dialect == Dialects.POSTGRESQL) {
+        } else if (dialect.equals(Dialects.POSTGRESQL)) {
             List<String> types = List.of("text", "int8", "int8", "int8", "int8", "int8");
             pipeline.add(
                     MOVE_ARRAYS,

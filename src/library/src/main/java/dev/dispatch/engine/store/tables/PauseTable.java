@@ -55,7 +55,7 @@ public final class PauseTable {
      */
     public void write(KindPause pause) {
         try {
-            var unused = thread.call(() -> database.save(pipeline -> write(pipeline, pause)));
+            var _ = thread.call(() -> database.save(pipeline -> write(pipeline, pause)));
         } catch (StoreException e) {
             throw new WorkersUnavailableException(String.valueOf(e.getMessage()), e);
         }

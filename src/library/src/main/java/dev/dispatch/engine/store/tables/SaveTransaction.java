@@ -103,7 +103,7 @@ final class SaveTransaction {
     /** Other databases than PostgreSQL run each statement at once, so their results tell whether the save is stale. */
     private Outcome queue(StatementPipeline pipeline, List<RowChange> rows) {
         Dialect dialect = database.dialect();
-        boolean hasFence = dialect == Dialects.POSTGRESQL;
+        boolean hasFence = dialect.equals(Dialects.POSTGRESQL);
         AtomicLong moved = new AtomicLong();
         MarkTable.move(dialect, pipeline, moves, moved::addAndGet);
         write(pipeline, rows);

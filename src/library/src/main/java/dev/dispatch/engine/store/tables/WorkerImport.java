@@ -79,7 +79,7 @@ public record WorkerImport<S>(StoreImport<S> source, Function<S, byte[]> encoder
 
         @Override
         public boolean isPostgresql() {
-            return database.dialect() == Dialects.POSTGRESQL;
+            return database.dialect().equals(Dialects.POSTGRESQL);
         }
 
         @Override

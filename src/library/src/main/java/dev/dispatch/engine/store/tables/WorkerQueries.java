@@ -105,7 +105,7 @@ public final class WorkerQueries {
                 .sql(UPSERT.select() + "WHERE kind = :kind AND ended_at BETWEEN :first AND :last AND name IN (:names)"
                         + latestEndFirst(database.dialect()))
                 .param("kind", kind)
-                .param("first", latestFirst.get(latestFirst.size() - 1).at())
+                .param("first", latestFirst.getLast().at())
                 .param("last", latestFirst.get(0).at())
                 .param("names", latestFirst.stream().map(End::name).toList())
                 .query((row, index) -> WorkerColumn.read(row))

@@ -140,7 +140,7 @@ public final class WorkerSchema {
      */
     void requireAccess() {
         String select = "SELECT 1 FROM " + String.join(", ", TABLES) + " WHERE 1 = 0";
-        var unused = database.query(jdbc -> jdbc.queryForList(select));
+        var _ = database.query(jdbc -> jdbc.queryForList(select));
     }
 
     /** Runs the scripts after a version, if there are any. */
@@ -153,7 +153,7 @@ public final class WorkerSchema {
         }
         try {
             schema().upgrade(database, this::version, !isInUse());
-            if (version == 0 && database.dialect() == Dialects.POSTGRESQL) {
+            if (version == 0 && database.dialect().equals(Dialects.POSTGRESQL)) {
                 database.write(jdbc -> jdbc.update(LEAVE_ROOM));
             }
         } catch (StoreException e) {
@@ -183,7 +183,8 @@ public final class WorkerSchema {
     }
 
     private List<Script> scripts() {
-        boolean wasInFirstRelease = database.dialect() == Dialects.POSTGRESQL || database.dialect() == Dialects.SQLITE;
+        boolean wasInFirstRelease = database.dialect().equals(Dialects.POSTGRESQL)
+                || database.dialect().equals(Dialects.SQLITE);
         return Stream.concat(
                         (wasInFirstRelease ? TWO_FIRST_SCRIPTS : ONE_FIRST_SCRIPT).stream(), LATER_SCRIPTS.stream())
                 .toList();

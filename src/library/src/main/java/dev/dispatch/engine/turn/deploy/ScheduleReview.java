@@ -70,9 +70,8 @@ public final class ScheduleReview<S> {
         boolean hasLeft = !present.containsAll(processes);
         processes = present;
         // After a loss, the turns of the failover come first
-        boolean appliesDeploy = !hasLeft
-                && !present.isEmpty()
-                && present.get(present.size() - 1).equals(self);
+        boolean appliesDeploy =
+                !hasLeft && !present.isEmpty() && present.getLast().equals(self);
         if (!appliesDeploy) {
             reviewed.clear();
         }

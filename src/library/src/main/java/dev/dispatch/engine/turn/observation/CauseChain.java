@@ -45,7 +45,7 @@ public record CauseChain(List<Throwable> chain) {
     }
 
     public boolean isOutOfMemory() {
-        return chain.get(chain.size() - 1) instanceof OutOfMemoryError;
+        return chain.getLast() instanceof OutOfMemoryError;
     }
 
     /** Describes the {@link MessageRejectedException} in this chain; null if there is none. */

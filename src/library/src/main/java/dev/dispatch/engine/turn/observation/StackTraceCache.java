@@ -40,7 +40,7 @@ public final class StackTraceCache {
         IMap<String, String> map = shared;
         int fingerprint = causes.fingerprint();
         if (map != null && admits(fingerprint)) {
-            var unused = map.setAsync(key(fingerprint), causes.stackTrace());
+            var _ = map.setAsync(key(fingerprint), causes.stackTrace());
         }
     }
 

@@ -76,7 +76,7 @@ final class JobInvoker {
         Class<?> type = job.type();
         if (beans.isSingleton(job.bean())) {
             Object bean = beans.getBean(job.bean());
-            var unused = invocableOn(bean);
+            var _ = invocableOn(bean);
             type = AopProxyUtils.ultimateTargetClass(bean);
         }
         warnOfMistakesIn(type);

@@ -115,7 +115,7 @@ public final class JobReconciler implements Runnable {
         jobsByInstance.get().values().forEach(jobs -> jobs.forEach(orphans::remove));
         orphanedSince.keySet().retainAll(orphans);
         for (String name : orphans) {
-            Instant since = orphanedSince.computeIfAbsent(name, unused -> now);
+            Instant since = orphanedSince.computeIfAbsent(name, _ -> now);
             if (!now.isBefore(since.plus(GRACE_PERIOD)) && workers.terminate(name)) {
                 log.info("The job {} is terminated, because no instance has its @Recurring method any more", name);
             }

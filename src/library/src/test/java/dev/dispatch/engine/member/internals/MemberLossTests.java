@@ -103,7 +103,7 @@ class MemberLossTests {
     }
 
     private static boolean isAnother(Connection lost, @Nullable Connection found) {
-        return found != null && found != lost && found.isAlive();
+        return found != null && !found.equals(lost) && found.isAlive();
     }
 
     /** Such as a frozen center. A thread that never rests serves other connections badly, or not at all. */

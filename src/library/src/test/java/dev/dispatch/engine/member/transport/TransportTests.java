@@ -206,7 +206,7 @@ class TransportTests {
     @Test
     void deferredProcessorKeepsItsPlaceAndNeedsNoSuccessor() {
         for (int key : List.of(keyOf(caller), keyOf(other))) {
-            var unused = append(key, "patient");
+            var _ = append(key, "patient");
             assertThat(append(key, "next").join()).isEqualTo("patient next");
             assertThat(append(key, "patient").join()).isEqualTo("patient next patient");
         }
@@ -284,7 +284,7 @@ class TransportTests {
         int key = keyOf(caller);
         CompletableFuture<String> received = new CompletableFuture<>();
         CompletableFuture<String> mayRun = new CompletableFuture<>();
-        var unused = onThreadOf(key, () -> {
+        var _ = onThreadOf(key, () -> {
             receive(key, request(key, "orphan"));
             received.complete("");
             return mayRun.join();

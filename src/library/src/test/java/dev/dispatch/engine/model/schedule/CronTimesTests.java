@@ -80,7 +80,7 @@ class CronTimesTests {
                 && IntStream.rangeClosed(1, date.lengthOfMonth())
                         .mapToObj(YearMonth.from(date)::atDay)
                         .filter(day -> day.getDayOfWeek().compareTo(FRIDAY) <= 0)
-                        .min(Comparator.comparing(day -> Math.abs(day.getDayOfMonth() - number)))
+                        .min(Comparator.comparingInt(day -> Math.abs(day.getDayOfMonth() - number)))
                         .orElseThrow()
                         .equals(date);
     }

@@ -445,7 +445,7 @@ class ApplicationDatabaseTests {
         String readOnly = database == TestDatabase.POSTGRESQL
                 ? "SET default_transaction_read_only = on"
                 : "SET SESSION TRANSACTION READ ONLY";
-        var unused = table.database().query(jdbc -> jdbc.update(readOnly));
+        var _ = table.database().query(jdbc -> jdbc.update(readOnly));
 
         assertThat(failure(false, () -> save(table, "Bob"))).containsPattern("(?i)read.only");
         assertThat(table.find(SITES, "Ada"))

@@ -141,7 +141,7 @@ class CommitLockTests {
                     .dialect()
                     .selectForShare(first, "dispatch_cluster", SaveTransaction.SELECT_EPOCH, "shop", epoch -> {});
             first.flush();
-            var unused = inBackground(() -> sql(url).update(TAKEOVER));
+            var _ = inBackground(() -> sql(url).update(TAKEOVER));
             awaitWaiting.accept(1);
             CompletableFuture<Outcome> save = inBackground(() -> other.commit(1, Map.of(SITES, checkpoint(1)), 0));
             awaitWaiting.accept(2);

@@ -35,9 +35,9 @@ final class FreezingProxy implements AutoCloseable {
         server = new Socket(listener.getInetAddress(), port);
         url = database.replace(":" + port + "/", ":" + listener.getLocalPort() + "/");
         SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor();
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             try (Socket client = listener.accept()) {
-                var unusedRequests = threads.submit(() -> forwardRequests(client));
+                var _ = threads.submit(() -> forwardRequests(client));
                 byte[] buffer = new byte[1 << 16];
                 for (int size; (size = server.getInputStream().read(buffer)) > 0; ) {
                     isAnswered.set(true);

@@ -363,7 +363,9 @@ class MessageRelayTests {
 
         site.commands.stream().skip(1).forEach(command -> command.run(backup));
         assertThat(backup.mailOperations().mailbox("Bob")).isEmpty();
-        Stream.concat(site.commands.stream(), site.commands.stream()).forEach(command -> command.run(backup));
+        for (int repeat = 0; repeat < 2; repeat++) {
+            site.commands.forEach(command -> command.run(backup));
+        }
         assertThat(backup.mailOperations().mailbox("Bob"))
                 .map(each -> each.message().sentAt())
                 .containsExactly(0L, 1L, 0L, 1L, 2L);

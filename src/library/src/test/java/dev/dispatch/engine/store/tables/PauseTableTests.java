@@ -34,7 +34,7 @@ class PauseTableTests {
         table.write(new KindPause("orders", "Max", AT, true));
         assertThat(PauseTable.among(rows.read().clusters())).containsExactly(mails);
 
-        var unused = database.query(jdbc -> jdbc.update("UPDATE dispatch_cluster SET secret = NULL"));
+        var _ = database.query(jdbc -> jdbc.update("UPDATE dispatch_cluster SET secret = NULL"));
         assertThat(PauseTable.among(rows.read().clusters())).containsExactly(new KindPause("mails", "", AT, false));
         table.close();
     }

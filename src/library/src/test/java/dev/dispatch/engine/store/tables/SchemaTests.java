@@ -27,7 +27,7 @@ class SchemaTests {
         Dialect dialect = database.equals("SQLITE") ? Dialects.SQLITE : Dialects.POSTGRESQL;
         this.scripts = "dispatch/db/workers/" + dialect.name;
         this.source = new DriverManagerDataSource(
-                dialect == Dialects.SQLITE
+                dialect.equals(Dialects.SQLITE)
                         ? "jdbc:sqlite:" + folder.resolve(System.nanoTime() + ".db")
                         : PostgresqlServer.shared().createDatabase(),
                 PostgresqlServer.USER,

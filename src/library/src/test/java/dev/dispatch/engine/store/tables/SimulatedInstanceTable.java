@@ -75,7 +75,7 @@ public class SimulatedInstanceTable extends InstanceTable {
     }
 
     private void write(Consumer<SimulatedRows> statement) {
-        var unused = connection.write(rows -> {
+        var _ = connection.write(rows -> {
             statement.accept(rows);
             return rows;
         });

@@ -95,7 +95,7 @@ public abstract class SimulatedTable implements FencedTable {
 
     @Override
     public void open() {
-        var unused = read(rows -> rows);
+        var _ = read(rows -> rows);
     }
 
     @Override

@@ -93,7 +93,7 @@ class WorkerTableTests {
     @BeforeEach
     void open() {
         table.open();
-        var unused = table.database().query(jdbc -> jdbc.update("DELETE FROM dispatch_workers"));
+        var _ = table.database().query(jdbc -> jdbc.update("DELETE FROM dispatch_workers"));
     }
 
     static WorkerSnapshot worker(

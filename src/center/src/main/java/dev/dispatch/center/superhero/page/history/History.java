@@ -107,7 +107,7 @@ public class History {
                 window,
                 samples.values().stream()
                         .filter(sample -> isShown.test(sample.window()))
-                        .sorted(Comparator.comparing(Sample::window))
+                        .sorted(Comparator.comparingLong(Sample::window))
                         .collect(Collectors.groupingBy(Sample::city, TreeMap::new, Collectors.toList())),
                 totals.entrySet().stream()
                         .filter(total -> isShown.test(total.getKey()))
@@ -149,7 +149,7 @@ public class History {
 
     /** A failover delays the count, but does not lower it. */
     private void countHeroes(long window) {
-        var unused = counter.count(Duration.ofMillis(Sample.WINDOW_MILLIS))
+        var _ = counter.count(Duration.ofMillis(Sample.WINDOW_MILLIS))
                 .thenAccept(count -> addTotal(window, count.total()));
     }
 
@@ -163,7 +163,7 @@ public class History {
 
     /** Adds or replaces an entry without blocking. Best effort: a failed write is not retried. */
     private static <K, V> void write(IMap<K, V> map, K key, V value) {
-        var unused = CompletableFuture.completedFuture(key)
+        var _ = CompletableFuture.completedFuture(key)
                 .thenCompose(same -> map.setAsync(key, value))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {

@@ -70,7 +70,7 @@ public final class SlowNetwork implements AutoCloseable {
                 if (delay.isZero()) {
                     out.write(part);
                 } else {
-                    var unused = delayed.schedule(() -> write(out, part), delay.toMillis(), TimeUnit.MILLISECONDS);
+                    var _ = delayed.schedule(() -> write(out, part), delay.toMillis(), TimeUnit.MILLISECONDS);
                 }
             }
         } catch (IOException e) {

@@ -22,7 +22,7 @@ import org.springframework.web.socket.client.standard.StandardWebSocketClient;
 import org.springframework.web.socket.messaging.WebSocketStompClient;
 
 /** A STOMP client that keeps what it receives. */
-public class TestStompClient extends StompSessionHandlerAdapter implements AutoCloseable {
+public final class TestStompClient extends StompSessionHandlerAdapter implements AutoCloseable {
     private static final int MAX_PUSH = 1024 * 1024;
 
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();

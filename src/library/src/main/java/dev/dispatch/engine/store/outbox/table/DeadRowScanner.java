@@ -116,7 +116,10 @@ public final class DeadRowScanner {
         T result = table.read(live, queries);
         long end = nanoTime.getAsLong();
         boolean needsScan = live != null || end - start >= SLOW_READ.toNanos();
-        if (needsScan && !isScanning && end - nextScanAt >= 0 && database.dialect() == Dialects.POSTGRESQL) {
+        if (needsScan
+                && !isScanning
+                && end - nextScanAt >= 0
+                && database.dialect().equals(Dialects.POSTGRESQL)) {
             isScanning = true;
             thread.execute(this::scanAndPause);
         }

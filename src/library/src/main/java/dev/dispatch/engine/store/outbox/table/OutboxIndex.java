@@ -26,9 +26,6 @@ sealed class OutboxIndex permits BoundedIndex {
     /** Sorts before all characters of names and kinds. So a text with this suffix is the next one in the index. */
     private static final String NEXT = "\u0001";
 
-    private static final String SELECT_ENTRIES = """
-            SELECT id, kind, roster, name, operation, octet_length(state) FROM dispatch_outbox WHERE %s ORDER BY name, kind, id%s""";
-
     /** {@code CASE} keeps the planner from using the kinds to choose a plan. */
     private static final String OF_KINDS = " AND CASE WHEN kind IN (:kinds) THEN 1 ELSE 0 END <> 0";
 
@@ -172,7 +169,8 @@ sealed class OutboxIndex permits BoundedIndex {
     }
 
     private List<Entry> select(String condition, Map<String, ?> parameters, int limit) {
-        return jdbc.sql(SELECT_ENTRIES.formatted(condition, dialect.limit(limit)))
+        return jdbc.sql("""
+            SELECT id, kind, roster, name, operation, octet_length(state) FROM dispatch_outbox WHERE %s ORDER BY name, kind, id%s""".formatted(condition, dialect.limit(limit)))
                 .params(parameters)
                 .query((row, index) -> entry(row, row.getLong(6), null))
                 .list();

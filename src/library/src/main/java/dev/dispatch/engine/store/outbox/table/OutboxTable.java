@@ -72,7 +72,7 @@ public final class OutboxTable {
         };
         List<Long> ids = List.of(0L);
         do {
-            long after = ids.get(ids.size() - 1);
+            long after = ids.getLast();
             ids = database.queryByIndex(
                     jdbc -> database.dialect().committedOnly(jdbc).query(select, collector, after));
         } while (ids.size() == NAMES_PER_QUERY);
@@ -92,7 +92,7 @@ public final class OutboxTable {
                 .sorted(Comparator.comparingLong(OutboxReceipt::id))
                 .map(row -> new Object[] {row.id(), row.createdAt(), row.name(), Objects.requireNonNull(rows.get(row))})
                 .toList();
-        if (dialect == Dialects.POSTGRESQL) {
+        if (dialect.equals(Dialects.POSTGRESQL)) {
             PostgresqlDialect.addWithoutScan(
                     pipeline,
                     DELETE_ARRAYS,
