@@ -26,9 +26,6 @@ final class FootprintScenario extends Scenario {
 
     private static final String PACKAGE = "dev.dispatch.bench.footprint.";
 
-    /** The application, and the libraries of {@code bench/footprint/pom.xml}. */
-    private static final String PLAIN = "%1$s/bench/target/dispatch-bench.jar:%1$s/bench/target/footprint/*";
-
     /** What the starter brings to an application, or the starter itself. */
     private static final Pattern DISPATCH = Pattern.compile("(dispatch-|hazelcast-\\d).*(?<!-tests)\\.jar");
 
@@ -135,7 +132,9 @@ final class FootprintScenario extends Scenario {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(context.centerOptions().options());
         command.addAll(List.of(jvmOptions));
-        String plain = PLAIN.formatted(context.project());
+        // The application, and the libraries of bench/footprint/pom.xml
+        String plain =
+                "%1$s/bench/target/dispatch-bench.jar:%1$s/bench/target/footprint/*".formatted(context.project());
         command.addAll(List.of("-cp", jarsOfDispatch.isEmpty() ? plain : plain + File.pathSeparator + jarsOfDispatch));
         command.addAll(List.of(
                 PACKAGE + "PlainApplication",

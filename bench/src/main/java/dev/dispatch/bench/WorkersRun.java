@@ -98,7 +98,7 @@ record WorkersRun(BenchContext context, Shape shape, List<Workload> workloads, P
             Map<String, String> labels = labels(workloads.getLast(), "deploy");
             rows.add(context.attempt(labels, () -> once.repeat(labels, workers::rollingDeploy)));
         }
-        return rows;
+        return List.copyOf(rows);
     }
 
     private Measurements cold(WorkersCluster workers) {
