@@ -117,7 +117,8 @@ class PoolLimitTests {
     }
 
     private static boolean isQueued(Thread thread) {
-        return String.valueOf(LockSupport.getBlocker(thread)).contains("SynchronousQueue");
+        Object blocker = LockSupport.getBlocker(thread);
+        return blocker != null && blocker.getClass().getName().contains("SynchronousQueue");
     }
 
     @AfterEach
