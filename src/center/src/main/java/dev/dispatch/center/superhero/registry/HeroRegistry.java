@@ -56,7 +56,12 @@ public class HeroRegistry {
      */
     public Status<Superhero> enlist(String typed) {
         String name = Workers.normalize(typed);
-        return enlistIfFree(name).orElseThrow(() -> new NameTakenException(name));
+        try {
+            return enlistIfFree(name).orElseThrow(() -> new NameTakenException(name));
+        } catch (IllegalArgumentException e) {
+            // The library adds the name and the kind to the reason, but a form already shows the name
+            throw e.getCause() instanceof IllegalArgumentException reason ? reason : e;
+        }
     }
 
     /** Enlists a hero with a generated name. */

@@ -74,7 +74,11 @@ record PageTests(Visitor visitor, DispatchProperties properties, Sections sectio
         visitor.page("/");
         visitor.form("/heroes", Map.of("name", "y".repeat(65)));
         assertThat(visitor.page("/").body())
-                .contains("this one has 65", "class=\"failure\"", "value=\"" + "y".repeat(65) + "\"");
+                .contains(
+                        ">A name has at most 64",
+                        "this one has 65",
+                        "class=\"failure\"",
+                        "value=\"" + "y".repeat(65) + "\"");
         assertThat(visitor.page("/").body()).doesNotContain("yyy");
 
         // truncated to fit a cookie, without splitting a surrogate pair
