@@ -24,7 +24,7 @@ record DenialMessages(boolean usesDatabaseDiscovery) {
         return EFFECT
                 + (side == null || side.missing().isEmpty()
                         ? "it waits for the database, which decides who acts"
-                        : "it reaches neither the database nor %s. Check its network"
+                        : "it reaches neither the database nor %s. Check its network. With SQLite, resume or kill a frozen instance, which may have locked the file"
                                 .formatted(names(side, side.missing())));
     }
 
