@@ -4,7 +4,6 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.springframework.util.StringUtils;
 
 /** Converts sets of event types from and to comma-separated parameters. The empty set means all types. */
 public final class EventTypes {
@@ -12,9 +11,11 @@ public final class EventTypes {
 
     /** Returns the types of a list; the {@link IllegalArgumentException} for an unknown type lists the allowed ones. */
     public static <T extends Enum<T>> Set<T> parse(String list, Class<T> types) {
-        return Arrays.stream(StringUtils.tokenizeToStringArray(list, ","))
-                .map(name -> type(name, EnumSet.allOf(types)))
-                .collect(Collectors.toUnmodifiableSet());
+        return list.isEmpty()
+                ? Set.of()
+                : Arrays.stream(list.split(",", -1))
+                        .map(name -> type(name, EnumSet.allOf(types)))
+                        .collect(Collectors.toUnmodifiableSet());
     }
 
     public static <T extends Enum<T>> String join(Set<T> types) {

@@ -150,6 +150,7 @@ record HeroesApiController(HeroRegistry registry, Batches batches, Centers cente
             in = QUERY,
             name = "search",
             description = "Part of the name, case-insensitive",
+            example = "<part of a name>", // Swagger UI fills it in, so it must match no hero
             schema = @Schema(type = "string", minLength = 1, maxLength = HeroRegistry.MAX_NAME, pattern = "\\S"))
     @Parameter(
             in = QUERY,

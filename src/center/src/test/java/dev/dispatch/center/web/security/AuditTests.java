@@ -170,7 +170,7 @@ class AuditTests extends LoginCenterTest {
         assertThat(visitor.page("/audit?events=REFUSED").body())
                 .contains("class=\"event-failure\"", "was refused <bdi>")
                 .doesNotContain("enlisted <bdi>");
-        assertThat(visitor.page("/audit?events=LOGIN_FAILED,").statusCode()).isEqualTo(200);
+        assertThat(visitor.page("/audit?events=LOGIN_FAILED,").statusCode()).isEqualTo(400);
         assertThat(visitor.page("/audit?events=x").statusCode()).isEqualTo(400);
     }
 
