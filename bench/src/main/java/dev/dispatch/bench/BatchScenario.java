@@ -58,8 +58,8 @@ final class BatchScenario extends Scenario {
             HeroSample earlier = HeroSample.take(http, observer, 1);
             Snapshot from = cluster.snapshot();
 
-            CompletableFuture<Measurements> answer =
-                    CompletableFuture.supplyAsync(() -> request(context, cluster, size));
+            CompletableFuture<Measurements> answer = CompletableFuture.supplyAsync(
+                    () -> request(context, cluster, size), Thread.ofPlatform().daemon()::start);
             Measurements pages = pollPage(http, observer, answer, context.window());
 
             HeroSample later = earlier.retake(http, observer);

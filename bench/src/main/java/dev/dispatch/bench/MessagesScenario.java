@@ -144,7 +144,8 @@ final class MessagesScenario extends Scenario {
         }
         messages.openAccounts();
         CompletableFuture<WarmUp> warmUp = CompletableFuture.supplyAsync(
-                () -> context.warmUp(cluster, WARM_UP_PER_INSTANCE.multipliedBy(setup.instances())));
+                () -> context.warmUp(cluster, WARM_UP_PER_INSTANCE.multipliedBy(setup.instances())),
+                Thread.ofPlatform().daemon()::start);
         // Shapes and banks alternate, because the compilers leave out the branches that a load has not taken
         List<Runnable> loads = new ArrayList<>();
         for (MessageShape shape : setup.shapes()) {

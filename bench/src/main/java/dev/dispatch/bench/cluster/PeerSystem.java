@@ -42,7 +42,7 @@ public record PeerSystem(
             + " --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED"
             + " --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED");
 
-    // On one or two processors, CompletableFuture starts a thread per async task unless the common pool has two threads
+    // On one or two processors, Hazelcast starts a thread per callback unless the common pool has two threads
     private static final JvmOptions POOL_OPTIONS =
             JvmOptions.of("-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
 

@@ -103,7 +103,8 @@ public final class MeasureOldSnapshot {
         try (Connection report = pool.getConnection();
                 Statement statement = report.createStatement()) {
             statement.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
-            CompletableFuture<Void> growth = CompletableFuture.runAsync(() -> addDeadRows(workers));
+            CompletableFuture<Void> growth = CompletableFuture.runAsync(
+                    () -> addDeadRows(workers), Thread.ofPlatform().daemon()::start);
             measure("While the dead rows accumulate", workers, GROWTH);
             growth.join();
             measure("%,d dead rows of %,d workers".formatted(DEAD_ROWS, workers), workers, WINDOW);

@@ -11,11 +11,13 @@ class PostgresqlServerTests {
     @Test
     void sessionThatEndsDoesNotFailAFreezeOrAStart() {
         PostgresqlServer server = PostgresqlServer.shared();
-        CompletableFuture<Void> sessions = CompletableFuture.runAsync(() -> {
-            for (int session = 0; session < 30; session++) {
-                assertThat(server.query("SELECT 1")).containsExactly("1");
-            }
-        });
+        CompletableFuture<Void> sessions = CompletableFuture.runAsync(
+                () -> {
+                    for (int session = 0; session < 30; session++) {
+                        assertThat(server.query("SELECT 1")).containsExactly("1");
+                    }
+                },
+                Thread.ofPlatform().daemon()::start);
 
         while (!sessions.isDone()) {
             try {

@@ -61,7 +61,7 @@ class GracefulExit {
      */
     private void reserveShutdown() {
         var _ = CompletableFuture.runAsync(
-                        () -> centers.reserveShutdown(centers.self().id()))
+                        () -> centers.reserveShutdown(centers.self().id()), Thread::startVirtualThread)
                 .exceptionally(failure -> {
                     log.debug("Could not reserve the shutdown; this center stops anyway", failure);
                     return null;

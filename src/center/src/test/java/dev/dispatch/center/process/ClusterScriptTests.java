@@ -69,7 +69,7 @@ class ClusterScriptTests {
         }
         write("bin/build", "#!/bin/sh\n");
         write("target/center/dispatch.jar", "");
-        write("jdk/release", "JAVA_VERSION=\"17\"");
+        write("jdk/release", "JAVA_VERSION=\"25\"");
         write("jdk/bin/java", """
                 #!/usr/bin/env bash
                 while [ -e "$CITY_NAME.slow" ] && [ "$SECONDS" -lt 7 ]; do :; done

@@ -111,7 +111,8 @@ class StoredCenterTests {
             TestStore store =
                     new TestStore(server.createDatabase()).withRowsOf(TestStore.released("fcaee9ec", "SQLITE", folder));
             server.stop();
-            CompletableFuture<Workers<Superhero>> starting = CompletableFuture.supplyAsync(() -> start(store));
+            CompletableFuture<Workers<Superhero>> starting = CompletableFuture.supplyAsync(
+                    () -> start(store), Thread.ofPlatform().daemon()::start);
             await().until(() -> output.getAll().contains("the store is away"));
 
             server.start();

@@ -73,7 +73,8 @@ public record WorkerPager(RosterClient client, SortKeys<?> sortKeys, Semaphore d
             return page(query, offset, number, size);
         } finally {
             long pause = Math.min(PAUSE_FACTOR * (System.nanoTime() - start), MAX_PAUSE.toNanos());
-            CompletableFuture.delayedExecutor(pause, NANOSECONDS).execute(deepPages::release);
+            // Not in the common pool, whose only thread the application may block
+            CompletableFuture.delayedExecutor(pause, NANOSECONDS, Runnable::run).execute(deepPages::release);
         }
     }
 

@@ -12,7 +12,9 @@ class UpdateLocksTests {
     void callThatWaitsForAnotherOfTheSameNameEnds() {
         String result = queues.withLock(
                 "Ada",
-                () -> CompletableFuture.supplyAsync(() -> queues.withLock("Ada", () -> "done"))
+                () -> CompletableFuture.supplyAsync(
+                                () -> queues.withLock("Ada", () -> "done"),
+                                Thread.ofPlatform().daemon()::start)
                         .join());
 
         assertThat(result).isEqualTo("done");

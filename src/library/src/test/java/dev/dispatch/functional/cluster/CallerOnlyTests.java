@@ -171,12 +171,14 @@ class CallerOnlyTests {
                 countersOf(CounterApplication.in(dispatch).run(WEB, "--dispatch.store.acknowledge=memory"));
         var worker = CounterApplication.in(dispatch).run();
         Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
-        CompletableFuture<Void> calls = CompletableFuture.runAsync(() -> {
-            for (int number = 0; number < 100_000; number++) {
-                counters.enlist("Counter " + number, 0);
-                acknowledged.add("Counter " + number);
-            }
-        });
+        CompletableFuture<Void> calls = CompletableFuture.runAsync(
+                () -> {
+                    for (int number = 0; number < 100_000; number++) {
+                        counters.enlist("Counter " + number, 0);
+                        acknowledged.add("Counter " + number);
+                    }
+                },
+                Thread.ofPlatform().daemon()::start);
         await().until(() -> acknowledged.size() > 100);
         worker.close();
         assertThatThrownBy(calls::join).hasCauseInstanceOf(WorkersUnavailableException.class);

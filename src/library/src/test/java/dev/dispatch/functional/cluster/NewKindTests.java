@@ -154,7 +154,9 @@ class NewKindTests {
         isSlow.set(true);
         AtomicBoolean hasRun = new AtomicBoolean();
 
-        var next = CompletableFuture.supplyAsync(() -> startNew(mails -> hasRun.set(true), STORE));
+        var next = CompletableFuture.supplyAsync(
+                () -> startNew(mails -> hasRun.set(true), STORE),
+                Thread.ofPlatform().daemon()::start);
         try {
             mailRosters(old);
             await().during(Duration.ofSeconds(5)).failFast(hasRun::get).untilFalse(hasRun);

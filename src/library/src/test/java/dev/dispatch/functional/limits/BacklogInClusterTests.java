@@ -47,7 +47,9 @@ class BacklogInClusterTests {
                     application.getBean(BacklogApplication.Ticker.class).ticks();
             int ticksBefore = ticks.size();
             accounts.enlist("Bob", BacklogApplication.LOCKING);
-            var bob = CompletableFuture.supplyAsync(() -> accounts.call("Bob", new BacklogApplication.Deposit()));
+            var bob = CompletableFuture.supplyAsync(
+                    () -> accounts.call("Bob", new BacklogApplication.Deposit()),
+                    Thread.ofPlatform().daemon()::start);
             await().untilAsserted(() -> assertThat(survey.delays())
                     .flatMap(Delay::connections)
                     .anyMatch(wait -> wait.worker().equals("Bob")));

@@ -66,7 +66,9 @@ class AwaitRecipeTests {
             transaction.executeWithoutResult(status -> {
                 exports.onCommit().enlist("Ada", new Export(id, ""));
                 // The workers are the same just after the commit, but a test could not rely on that moment
-                assertThat(CompletableFuture.supplyAsync(() -> poll.once(exports, "Ada", id))
+                assertThat(CompletableFuture.supplyAsync(
+                                        () -> poll.once(exports, "Ada", id),
+                                        Thread.ofPlatform().daemon()::start)
                                 .join())
                         .isEmpty();
             });

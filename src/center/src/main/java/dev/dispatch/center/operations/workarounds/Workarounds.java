@@ -20,7 +20,7 @@ public final class Workarounds {
         System.setProperty("spring.backgroundpreinitializer.ignore", "true");
         // The JVM would remember for 10 s that the name of another center was unknown
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
-        // With one or two processors, CompletableFuture and Hazelcast start a thread for each answer of another center
+        // With one or two processors, Hazelcast starts a thread for each answer of another center
         // instead of using the common pool. That tripled the cost of enlisting a superhero.
         if (System.getProperty(PARALLELISM) == null && Runtime.getRuntime().availableProcessors() <= 2) {
             System.setProperty(PARALLELISM, "2");

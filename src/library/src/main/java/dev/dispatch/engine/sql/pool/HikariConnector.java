@@ -150,7 +150,7 @@ final class HikariConnector {
         if (!late.compareAndSet(null, connection)) {
             return false;
         }
-        CompletableFuture.delayedExecutor(KEEP_LATE.toMillis(), TimeUnit.MILLISECONDS)
+        CompletableFuture.delayedExecutor(KEEP_LATE.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
                 .execute(() -> {
                     if (late.compareAndSet(connection, null)) {
                         JdbcUtils.closeConnection(connection);

@@ -185,8 +185,9 @@ class MemberLossTests {
                 .isThrownBy(() -> LoopbackMembers.join(config, Duration.ofMillis(1)))
                 .withMessageContaining("admits no instances");
 
-        CompletableFuture<HazelcastInstance> joining =
-                CompletableFuture.supplyAsync(() -> LoopbackMembers.join(config, Duration.ofMinutes(3)));
+        CompletableFuture<HazelcastInstance> joining = CompletableFuture.supplyAsync(
+                () -> LoopbackMembers.join(config, Duration.ofMinutes(3)),
+                Thread.ofPlatform().daemon()::start);
         oldest.getCluster().changeClusterState(ClusterState.ACTIVE);
 
         HazelcastInstance joined = joining.get(3, TimeUnit.MINUTES);

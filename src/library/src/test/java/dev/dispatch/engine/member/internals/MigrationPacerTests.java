@@ -119,7 +119,8 @@ class MigrationPacerTests {
         startSecond();
         joinUntilPause();
 
-        CompletableFuture<Void> end = CompletableFuture.runAsync(master.getLifecycleService()::terminate);
+        CompletableFuture<Void> end = CompletableFuture.runAsync(
+                master.getLifecycleService()::terminate, Thread.ofPlatform().daemon()::start);
 
         await().until(end::isDone);
     }

@@ -91,11 +91,13 @@ class TransportTests {
     void eachAcknowledgedChangeIsMadeOnceWhileEntriesMigrateAndFailOver() {
         Map<String, CompletableFuture<String>> calls = new HashMap<>();
         keyOf(other);
-        CompletableFuture<Void> changes = CompletableFuture.runAsync(() -> {
-            HazelcastInstance third = start(1);
-            keyOf(third);
-            third.shutdown();
-        });
+        CompletableFuture<Void> changes = CompletableFuture.runAsync(
+                () -> {
+                    HazelcastInstance third = start(1);
+                    keyOf(third);
+                    third.shutdown();
+                },
+                Thread.ofPlatform().daemon()::start);
         await().atMost(Duration.ofMinutes(3))
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> {

@@ -92,7 +92,8 @@ class HikariTrackerTests {
 
         List<Integer> events = eventsOf(tracker, () -> {
             query(pool);
-            CompletableFuture.runAsync(() -> query(pool)).join();
+            CompletableFuture.runAsync(() -> query(pool), Thread.ofPlatform().daemon()::start)
+                    .join();
         });
         query(pool);
 
