@@ -35,6 +35,7 @@ import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.metrics.TaskFailures;
 import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.schedule.WallClock;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.overview.Overview;
 import dev.dispatch.engine.settings.EngineSettings;
 import dev.dispatch.engine.store.CrashCheck;
@@ -387,15 +388,24 @@ public final class Engine implements AopInfrastructureBean {
         CrashCheck crashes = membership.map(MembershipService::crashCheck).orElse(CrashCheck.NONE);
         var stored = new WorkerStore.Kinds(rosters, clients, new KindView<>(kinds, kind -> kind.keepEnded));
         store.ifPresent(opened -> opened.connect(hazelcast, instances(), acknowledgments, heap, crashes, stored));
+        InstanceSurvey survey =
+                new InstanceSurvey(hazelcast, this::ownDelays, this::ownFailedCalls, this::forgetOwnFailedCalls);
         return new RunningKind.Shared(
                 member(),
                 properties,
                 clock,
                 failures.get(),
-                new KindClient.Context(store, heap, acknowledgments, followUps, gates),
+                new KindClient.Context(
+                        store,
+                        heap,
+                        acknowledgments,
+                        followUps,
+                        gates,
+                        () -> clusterKinds().values(),
+                        survey::forgetFailedCalls),
                 pauses,
                 new KindDirectory(hazelcast.getCluster(), this::isListed),
-                new InstanceSurvey(hazelcast, this::ownDelays, this::ownFailedCalls),
+                survey,
                 new WorkerEvents(application, failures.get().of("worker-events")));
     }
 
@@ -812,6 +822,13 @@ public final class Engine implements AopInfrastructureBean {
     private List<FailureGroup> ownFailedCalls(String name) {
         RunningKind kind = kinds.get(name);
         return kind != null && kind.hasBean() ? kind.loop().failedCalls() : List.of();
+    }
+
+    private void forgetOwnFailedCalls(WorkerId worker) {
+        RunningKind kind = kinds.get(worker.roster().kind());
+        if (kind != null) {
+            kind.loop().forgetFailedCalls(worker.name());
+        }
     }
 
     private void forwardLater(Runnable task, Duration delay) {

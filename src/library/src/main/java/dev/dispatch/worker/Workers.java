@@ -303,4 +303,30 @@ public interface Workers<S> {
      * {@link WorkerQuery#enlistedBefore}.
      */
     long terminateAll(WorkerQuery query);
+
+    /**
+     * Removes a worker and all that Dispatch keeps of it: its state, attempts, messages, dead letters and idempotency
+     * keys, and the changes of {@link #onCommit} and {@link #afterTurn} that wait for it. The worker may live, have
+     * ended, or be absent. When this method returns, no table and no instance has any of that, also after a crash. So
+     * this method waits for the store, whatever {@code dispatch.store.acknowledge} says.
+     *
+     * <p>A running attempt is interrupted, as by {@link #terminate}, and its thread has the state until it returns. A
+     * waiting {@link #call} fails. The name is free afterwards, and a new worker of that name handles old idempotency
+     * keys again.
+     *
+     * <p>Stop sending to the worker first. A later message can create it again by {@link Receiver#initial}, or become a
+     * dead letter. So can a transaction or another worker's turn that is not stored yet. A change that overlaps this
+     * call may be erased too, in whole or in part.
+     *
+     * <p>This method cannot reach the messages that the worker has sent to others, nor logs, traces, backups, and the
+     * free space of the database. A restored backup brings the worker back. An instance that a network split has cut
+     * off keeps its copy until it rejoins. Without a store, that merge can bring back dead letters, keys and the ended
+     * worker. So erase again after a restore or a split.
+     *
+     * <p>The duration grows with the number of idempotency keys in the store, because they have no index by name.
+     *
+     * @throws WorkersUnavailableException if the worker may be only partly erased. Call this method again then
+     * @throws IllegalStateException if called in a writing transaction
+     */
+    void erase(String name);
 }

@@ -171,7 +171,8 @@ record MessageBugs(WorkerSimulation world) {
                         messages,
                         removed,
                         bug == PlantedBug.KEY_IS_NOT_SAVED ? List.of() : mail.keys(),
-                        lacksFollowUps ? List.of() : mail.followUps()),
+                        lacksFollowUps ? List.of() : mail.followUps(),
+                        mail.erasures()),
                 checkpoint.acknowledgments());
     }
 }

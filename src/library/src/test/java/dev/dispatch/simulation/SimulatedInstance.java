@@ -110,7 +110,9 @@ final class SimulatedInstance {
                         world.heaps.budget(this, PlantedBug.OUTBOX_IGNORES_HEAP),
                         acknowledgments,
                         forwarder(),
-                        List.of()));
+                        List.of(),
+                        List::of,
+                        worker -> {}));
         store = world.scenario.hasStore() ? new SimulatedStore(world, this) : null;
         watch = new ClusterMonitor(client, clock, TaskUtils.LOG_AND_PROPAGATE_ERROR_HANDLER);
         watching = new SimulatedThread(time, this::after, () -> Math.max(POLL_MILLIS, watch.step()));

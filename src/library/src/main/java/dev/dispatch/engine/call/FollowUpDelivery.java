@@ -1,5 +1,6 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.engine.cluster.protocol.FollowUpCommand;
 import dev.dispatch.engine.cluster.protocol.FollowUpCommand.Batch;
 import dev.dispatch.engine.cluster.protocol.FollowUpCommand.Batches;
@@ -12,10 +13,12 @@ import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +96,20 @@ public record FollowUpDelivery(Function<String, @Nullable KindConnection<?>> kin
             }
         }
         return progress;
+    }
+
+    /** Removes the follow-ups for a worker from all rosters of these kinds, and returns their ids. */
+    public static List<UUID> withdraw(Collection<? extends RosterClient> kinds, WorkerId target) {
+        List<UUID> ids = new ArrayList<>();
+        for (RosterClient kind : kinds) {
+            kind.query(kind.keys(), new FollowUpCommand.FindFor(target)).forEach((key, removal) -> {
+                if (!removal.ids().isEmpty()) {
+                    kind.change(Map.of(key, removal));
+                    ids.addAll(removal.ids());
+                }
+            });
+        }
+        return ids;
     }
 
     private Progress passOn(KindConnection<?> client, List<Message> firstMessages) {

@@ -26,6 +26,7 @@ import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
@@ -40,6 +41,7 @@ import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,7 +51,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,13 +65,20 @@ import org.jspecify.annotations.Nullable;
  */
 public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
 
-    /** The parts of an instance that the clients of all kinds share. */
+    /**
+     * The parts of an instance that the clients of all kinds share.
+     *
+     * @param kinds returns the clients of all kinds in the cluster
+     * @param failedCalls makes all instances forget the failed calls of a worker
+     */
     public record Context(
             Optional<WorkerStore> store,
             HeapBudget heap,
             Acknowledgments acknowledgments,
             FollowUpForwarder followUps,
-            List<PoolGate> gates) {}
+            List<PoolGate> gates,
+            Supplier<Collection<KindClient<?>>> kinds,
+            Consumer<WorkerId> failedCalls) {}
 
     /** The parts that need a running engine. */
     private record Open(
@@ -258,6 +269,23 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
         return opened().context()
                 .store()
                 .flatMap(store -> store.reader().findEnded(kind.name(), key(name), name, since));
+    }
+
+    @Override
+    public List<UUID> dropWaitingChanges(WorkerId worker) {
+        Context context = accepting().context();
+        if (context.store().isEmpty()) {
+            return FollowUpDelivery.withdraw(context.kinds().get(), worker);
+        }
+        context.store().get().reader().erasedRows().trimOutbox(worker);
+        return List.of();
+    }
+
+    @Override
+    public void dropLeftovers(WorkerId worker) {
+        Context context = accepting().context();
+        context.failedCalls().accept(worker);
+        context.store().ifPresent(store -> store.reader().erasedRows().deleteKeys(worker));
     }
 
     @Override

@@ -6,12 +6,15 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.writer.OutboxWriter;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +54,17 @@ public interface KindConnection<S> extends RosterClient {
      * Throws if the store does not answer.
      */
     Optional<WorkerSnapshot> findStoredEnd(String name, long since);
+
+    /**
+     * Prepares an erasure. Without a store, it {@linkplain FollowUpDelivery#withdraw withdraws} the follow-ups for the
+     * worker, and returns their ids. With a store, it deletes all but a page of the worker's rows of the outbox.
+     */
+    default List<UUID> dropWaitingChanges(WorkerId worker) {
+        return List.of();
+    }
+
+    /** Completes an erasure, by dropping what is kept of a name outside its roster and beyond the reach of a save. */
+    default void dropLeftovers(WorkerId worker) {}
 
     /** Null unless the store is the database of the application. */
     default @Nullable OutboxWriter outbox() {

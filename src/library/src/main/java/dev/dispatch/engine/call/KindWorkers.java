@@ -13,11 +13,13 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Rejections;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -400,6 +402,26 @@ public class KindWorkers<S> implements Workers<S> {
     public long terminateAll(WorkerQuery query) {
         rollbacks.requireNoTransaction("terminateAll", "terminate");
         return queries.terminate(query);
+    }
+
+    /**
+     * The command and its save do most of the work, as one atomic change. The steps around them do what would take too
+     * long for a save, or lies outside the roster. Each step is idempotent, so a retry completes a failed call.
+     */
+    @Override
+    public void erase(String name) {
+        WorkerId worker = new WorkerId(new RosterId(kind.name(), rosters.key(encoder.checkLookup(name))), name);
+        rollbacks.checkErase();
+        try {
+            List<UUID> followUps = rosters.dropWaitingChanges(worker);
+            rosters.change(name, new WorkerCommand.EraseWorker(UUID.randomUUID(), worker, followUps, clock.millis()));
+            rosters.dropLeftovers(worker);
+        } catch (WorkersUnavailableException e) {
+            throw new WorkersUnavailableException(
+                    "'%s' of %s may be only partly erased, so erase it again: %s"
+                            .formatted(name, kind.name(), e.getMessage()),
+                    e);
+        }
     }
 
     private boolean control(String name, CommandHandler.Control control) {

@@ -24,6 +24,14 @@ record RollbackCheck(String kind) {
         requireNoTransaction(method, method);
     }
 
+    void checkErase() {
+        if (CurrentTransaction.mayRollBack()) {
+            throw new IllegalStateException(
+                    "erase of %s is not allowed in the transaction %s, because a rollback cannot undo it; erase before or after the transaction"
+                            .formatted(kind, CurrentTransaction.name()));
+        }
+    }
+
     /** A key makes the message safe in a turn, because the receiver drops the copy that a retry sends. */
     void checkSend(boolean hasKey) {
         requireNoTransaction("send");

@@ -91,7 +91,7 @@ final class CommandDelivery {
             RosterCommand<Integer> command) {
         this.client = client;
         this.acknowledgments = acknowledgments;
-        this.rule = rule;
+        this.rule = command.requiresStore() ? Acknowledge.STORED : rule;
         this.key = key;
         this.command = command;
         this.deadline = client.instances().clusterTime() + CallTimes.DEADLINE.toMillis();

@@ -139,6 +139,12 @@ final class ChangeTracker {
         }
     }
 
+    void erased(String name) {
+        if (log != null) {
+            log.queueErasure(name);
+        }
+    }
+
     boolean hasStore() {
         return log != null;
     }

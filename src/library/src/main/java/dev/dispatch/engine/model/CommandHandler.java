@@ -7,6 +7,7 @@ import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,8 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the commands by which an application changes its workers: enlist, update, run, pause, resume and terminate.
- * It decides whether a command applies to a worker, and {@link WorkerLifecycle} then makes the change.
+ * Executes the commands by which an application changes its workers: enlist, update, run, pause, resume, terminate and
+ * erase. It decides whether a command applies to a worker, and {@link WorkerLifecycle} then makes the change.
  *
  * <p>A caller that gets no answer sends its command again, with the same id. So the roster remembers its answer to each
  * id for some time, and a duplicate gets that answer and changes nothing.
@@ -237,6 +238,27 @@ public final class CommandHandler {
         }
         lifecycle.terminate(slot, entry, now);
         mail.giveUpAll(name, RosterMail.TERMINATED, now);
+    }
+
+    /**
+     * Terminates a worker if it lives, and drops all that the roster has of its name. Only the tombstone stays, which
+     * has a hash of the name. Idempotent for each command id.
+     *
+     * @param followUps the ids of the follow-ups for this worker that the caller has removed from their sources. They
+     *     count as applied, because their delivery may be under way
+     */
+    public int erase(UUID command, WorkerId worker, List<UUID> followUps, long now) {
+        return population.processed.once(command, () -> {
+            followUps.forEach(id -> population.processed.record(id, 1));
+            mail.erase(worker, now); // first, so that no message becomes a dead letter
+            int slot = workers.find(worker.name());
+            if (slot != NameIndex.ABSENT) {
+                terminate(slot, now);
+            }
+            statistics.forgetEnds(worker.name());
+            changes.erased(worker.name());
+            return 1;
+        });
     }
 
     /** Delays the next attempt, so that the caller of a refused update can retry before it. */

@@ -72,7 +72,8 @@ public final class OutboxHandler {
             boolean holdsWhileWaiting,
             long now) {
         SaveLog log = changes.log();
-        if (!log.storedMark().equals(from)) {
+        // The save of an erasure deletes all rows of its name. Until then, none of them may bring the worker back
+        if (!log.storedMark().equals(from) || log.isErasing(row.name())) {
             return false;
         }
         boolean wasApplied = log.hasReceipt(row);

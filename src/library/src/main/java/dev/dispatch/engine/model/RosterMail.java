@@ -21,6 +21,7 @@ import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerId;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -576,6 +577,41 @@ public final class RosterMail {
         Envelope first = mailboxes.first(name);
         if (first != null && first.status() == Envelope.Status.CREATING && workers.find(name) != NameIndex.ABSENT) {
             replaceFirst(first.with(Envelope.Status.WAITING));
+        }
+    }
+
+    // Erasure
+
+    /**
+     * Drops the messages, dead letters, replies and keys of a name, and this roster's follow-ups for it. Follow-ups for
+     * other workers stay, because their turns have committed.
+     */
+    void erase(WorkerId worker, long now) {
+        String name = worker.name();
+        replies.all().stream()
+                .filter(reply -> reply.name().equals(name))
+                .forEach(reply -> replies.remove(reply.message()));
+        turnLoop.forgetEvents(name);
+        keys.removeAll(name);
+        for (UUID id : followUps.idsFor(worker)) {
+            followUps.remove(id);
+            population.processed.record(id, 1); // its delivery may be under way
+        }
+        if (changes.hasStore()) {
+            changes.log().mail().forgetIf(change -> switch (change) {
+                case FollowUp followUp -> followUp.row().workerId().equals(worker);
+                case Reply _, UsedKey _ -> change.name().equals(name);
+                default -> false;
+            });
+        }
+        // Sorted, because replicas can differ in the order of dead letters, but must compute the same mark
+        Stream<Envelope> deadLetters = mailboxes.deadLetters().stream()
+                .filter(each -> each.name().equals(name))
+                .sorted(MailOperations.BY_ARRIVAL);
+        for (Envelope envelope :
+                Stream.concat(mailboxes.of(name).stream(), deadLetters).toList()) {
+            remove(envelope);
+            reply(envelope.message(), 0, null, "The worker was erased", now);
         }
     }
 

@@ -226,7 +226,7 @@ final class RunningAttempts {
 
     /** Keeps track of the attempt of a worker that is being terminated. */
     void addOrphan(String name, Attempt attempt) {
-        orphans.put(name, attempt);
+        orphans.put(name, attempt.withoutContent()); // an erasure may follow
         turnLoop.withdraw(attempt);
     }
 

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.Erasure;
 import dev.dispatch.engine.model.mailbox.MailChange;
 import dev.dispatch.engine.model.mailbox.Mailboxes;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
@@ -224,6 +225,13 @@ public final class SaveLog {
         mail.add(change, required, lastCheckpoint);
     }
 
+    /** Queues the deletion of a worker's row, instead of any change of that row. */
+    void queueErasure(String name) {
+        queued.remove(name);
+        rejected.remove(name);
+        queue(new Erasure(name));
+    }
+
     /** Records an applied row of the outbox, which the next save deletes. */
     void addReceipt(OutboxReceipt row) {
         advance(row.id());
@@ -281,7 +289,8 @@ public final class SaveLog {
                         messages,
                         mail.select(RemovedMessage.class, omitted),
                         mail.select(UsedKey.class, omitted),
-                        mail.select(FollowUp.class, omitted)),
+                        mail.select(FollowUp.class, omitted),
+                        mail.select(Erasure.class, omitted)),
                 acknowledgments);
     }
 
@@ -408,6 +417,10 @@ public final class SaveLog {
     WorkerSnapshot unsavedEnd(String name) {
         Change change = queued.get(name);
         return change == null ? null : change.ended();
+    }
+
+    boolean isErasing(String name) {
+        return mail.find(new Erasure(name).identity()) != null;
     }
 
     boolean hasReceipt(OutboxReceipt row) {

@@ -141,6 +141,11 @@ final class TurnLoopNotifier {
         }
     }
 
+    void forgetEvents(String name) {
+        gaveUp.removeIf(worker -> worker.name().equals(name));
+        replies.removeIf(reply -> reply.name().equals(name));
+    }
+
     void askForSave() {
         Watcher present = watcher != null ? watcher : answered;
         if (present != null) {

@@ -515,6 +515,7 @@ public final class CommitLoop implements Committer {
                 return false;
             }
             owned.forgetMarks(checkpoints.keySet()); // they are in doubt if the commit fails or is refused
+            checkpoints.values().forEach(each -> each.mail().erasures().forEach(lostRows::erasing));
             hasCommitFailed = true; // stays true if the commit throws
             FencedTable.Outcome outcome = table.commit(present.epoch(), checkpoints, clock.millis());
             hasCommitFailed = false;

@@ -3,11 +3,13 @@ package dev.dispatch.engine.store;
 import dev.dispatch.engine.cluster.ServedRosters;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.Erasure;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.Slice;
 import dev.dispatch.engine.model.roster.WorkerOrder;
 import dev.dispatch.engine.model.roster.WorkerSearch;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.store.tables.FencedTable;
 import dev.dispatch.engine.store.tables.FencedTable.Row;
 import java.time.InstantSource;
@@ -56,7 +58,24 @@ public final class LostRowCheck {
     }
 
     public void saved(RosterId id, WorkerSnapshot worker) {
-        latest = new Row(id, worker);
+        latest = canaryOf(id, worker);
+    }
+
+    /** Keeps only what tells the age of a row, because another instance may erase the worker. */
+    private static Row canaryOf(RosterId id, WorkerSnapshot worker) {
+        WorkerEntry age = new WorkerEntry(
+                new byte[0],
+                WorkerEntry.Deadline.planned(0, 0),
+                WorkerEntry.of(worker).version());
+        return new Row(
+                id,
+                new WorkerSnapshot(worker.name(), age, worker.enlistedAt(), worker.turns(), 0, worker.endedAt(), null));
+    }
+
+    /** Must precede the commit that deletes a row, because that commit may throw and succeed all the same. */
+    void erasing(Erasure erasure) {
+        latest = latest != null && latest.worker().name().equals(erasure.name()) ? null : latest;
+        canary = canary != null && canary.worker().name().equals(erasure.name()) ? null : canary;
     }
 
     public void loaded(RosterId id, WorkerRoster roster) {
@@ -111,7 +130,7 @@ public final class LostRowCheck {
         return first == null || first.workers().isEmpty()
                 ? null
                 : table.find(id, first.workers().get(0).name())
-                        .map(worker -> new Row(id, worker))
+                        .map(worker -> canaryOf(id, worker))
                         .orElse(null);
     }
 }

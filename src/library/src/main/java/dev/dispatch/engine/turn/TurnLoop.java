@@ -413,7 +413,7 @@ public final class TurnLoop<S> {
             if (!turn.hasFailedUnexpectedly() || !phase.excusesFailures()) {
                 long nextTurnAt = turn.result().next().at();
                 link.addResult(turn, phase.isEnding() ? now : rounds.deliveryDeadline(nextTurnAt, now));
-                metrics.countIfFailedCall(turn.message(), turn.result(), now);
+                metrics.countIfFailedCall(turn.message(), turn.result(), turn.control.beganAt(), now);
             } else if (phase.isEnding()) {
                 link.giveBack(turn); // another instance retries at once
             } else {
@@ -825,5 +825,10 @@ public final class TurnLoop<S> {
     /** The calls that have failed here in the last hour, grouped by their cause. */
     public List<FailureGroup> failedCalls() {
         return metrics.failedCalls(clock.millis()).toList();
+    }
+
+    /** Any thread may call it. */
+    public void forgetFailedCalls(String worker) {
+        metrics.forgetFailedCalls(worker, clock.millis());
     }
 }

@@ -5,6 +5,10 @@ import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.spy;
 
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import com.hazelcast.map.impl.MapService;
+import com.hazelcast.map.impl.PartitionContainer;
+import com.hazelcast.map.impl.recordstore.RecordStore;
 import dev.dispatch.engine.Engine;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.InstanceSurvey;
@@ -15,6 +19,8 @@ import dev.dispatch.engine.instances.NameClaims;
 import dev.dispatch.engine.member.MemberStarter;
 import dev.dispatch.engine.overview.Overview;
 import dev.dispatch.engine.settings.EngineSettings;
+import dev.dispatch.testing.ObjectGraph;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -126,6 +132,23 @@ public final class EngineInternals {
 
     public static Rosters rosters(ApplicationContext application, String kind) {
         return engine(application).kind(kind).rosters();
+    }
+
+    /** Where the engine of an instance, or any of its rosters and backups, has a text. */
+    public static List<String> pathsTo(String text, ApplicationContext application) {
+        List<Object> roots = new ArrayList<>(List.of(engine(application)));
+        MapService maps = ((HazelcastInstanceProxy) member(application))
+                .getOriginal()
+                .node
+                .getNodeEngine()
+                .getService(MapService.SERVICE_NAME);
+        for (PartitionContainer partition : maps.getMapServiceContext().getPartitionContainers()) {
+            for (RecordStore<?> store : partition.getAllRecordStores()) {
+                store.iterator()
+                        .forEachRemaining(entry -> roots.add(entry.getValue().getValue()));
+            }
+        }
+        return ObjectGraph.pathsTo(text, roots);
     }
 
     /** What each health indicator of Dispatch reports. An application has one at most. */

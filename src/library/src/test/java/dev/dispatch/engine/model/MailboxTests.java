@@ -325,7 +325,8 @@ class MailboxTests {
         RosterCheckpoint earlier = checkpoint();
         roster.saveLog().reject(List.of(new RejectedWorker("Ada", "too long")));
         RosterCheckpoint without = checkpoint();
-        assertThat(without.mail()).isEqualTo(new RosterCheckpoint.Mail(List.of(), List.of(), List.of(), List.of()));
+        assertThat(without.mail())
+                .isEqualTo(new RosterCheckpoint.Mail(List.of(), List.of(), List.of(), List.of(), List.of()));
         roster = copy();
 
         commit(earlierSaveCommitsLate ? earlier : without);

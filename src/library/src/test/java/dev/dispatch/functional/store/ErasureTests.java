@@ -2,126 +2,299 @@ package dev.dispatch.functional.store;
 
 import static dev.dispatch.fixtures.DispatchExtension.workers;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.engine.boot.EngineInternals;
 import dev.dispatch.fixtures.DispatchExtension;
+import dev.dispatch.fixtures.InstanceBuilder;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.MessageFailedException;
 import dev.dispatch.worker.Receiver;
+import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
-import java.nio.charset.StandardCharsets;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.file.Path;
+import java.util.ConcurrentModificationException;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.http.MediaType;
+import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.test.web.servlet.assertj.MockMvcTester;
-import org.springframework.web.context.WebApplicationContext;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
-/** The steps by which the manual erases a customer. */
-@Slow
+/** Plants a marker wherever Dispatch keeps the data of a worker, and searches all tables and instances for it. */
 class ErasureTests {
-    private static final String API = "/dispatch/api/";
-    private static final String EMAIL = "ada@example.org";
-    private static final Customer BLANK = new Customer("");
-
+    private static final String MARKER = "ada@example.org";
+    private static final String ADA = "Ada";
     private static final List<String> TABLES =
             List.of("dispatch_workers", "dispatch_messages", "dispatch_keys", "dispatch_outbox");
-    private static final List<String> ROUTES = List.of(
-            "workers/customers/c1?ended=true",
-            "workers/customers?status=ended",
-            "kinds/customers",
-            "kinds/customers/dead-letters");
 
     record Customer(String email) {}
 
-    record Mail(String to, boolean bounces, String idempotencyKey) implements WorkerMessage<Customer> {}
+    enum Effect {
+        ARRIVES,
+        BOUNCES,
+        BLOCKS,
+        FINISHES,
+        GOES_TO_ADA
+    }
 
-    static class CustomerWorker implements Receiver<Customer, Mail> {
-        @Override
-        public Customer receive(Customer customer, Mail mail, Turn turn) {
-            if (mail.bounces()) {
-                throw new IllegalStateException("No mailbox " + mail.to());
-            }
-            return new Customer(mail.to());
+    record Mail(String to, Effect effect, @Nullable String idempotencyKey) implements WorkerMessage<Customer> {
+        Mail(Effect effect) {
+            this(MARKER, effect, null);
         }
     }
 
-    @EnableAutoConfiguration
+    record CustomerWorker(Semaphore gate, ObjectProvider<Workers<Customer>> customers)
+            implements Receiver<Customer, Mail> {
+        @Override
+        public Customer receive(Customer customer, Mail mail, Turn turn) {
+            switch (mail.effect()) {
+                case ARRIVES -> {}
+                case BOUNCES -> throw new IllegalStateException("No mailbox " + mail.to());
+                case BLOCKS -> {
+                    gate.acquireUninterruptibly();
+                    customers.getObject().afterTurn(turn).put(turn.name(), new Customer(mail.to()));
+                }
+                case FINISHES -> turn.finish();
+                case GOES_TO_ADA -> {
+                    customers.getObject().afterTurn(turn).send(ADA, new Mail(Effect.ARRIVES));
+                    return customer;
+                }
+            }
+            return new Customer(mail.to());
+        }
+
+        @Override
+        public Customer initial(String name) {
+            return new Customer("");
+        }
+    }
+
+    @Import(EngineInternals.EngineOnly.class)
     static class Shop {
         @Bean
-        CustomerWorker customers() {
-            return new CustomerWorker();
+        CustomerWorker customers(Semaphore gate, ObjectProvider<Workers<Customer>> customers) {
+            return new CustomerWorker(gate, customers);
         }
     }
 
     @RegisterExtension
     final DispatchExtension dispatch = new DispatchExtension();
 
+    private final Semaphore gate = new Semaphore(0);
+
     @ParameterizedTest
-    @DatabaseSource({"POSTGRESQL", "SQLITE"})
-    void neitherTheStoreNorTheApiHasTheDataOfAnErasedCustomer(TestDatabase database, @TempDir Path folder) {
-        var pool = dispatch.pool(database.createAsRecommended(folder));
-        var instance = dispatch.application(Shop.class)
-                .withWebServer()
-                .storingIn(pool)
-                .run("--dispatch.web.role=*", "--dispatch.workers.customers.max-attempts=1");
-        Workers<Customer> customers = workers(instance, "customers");
-        Copies copies = new Copies(new JdbcTemplate(pool), MockMvcTester.from((WebApplicationContext) instance));
-        customers.enlist("c1", new Customer(EMAIL));
-        customers.call("c1", new Mail(EMAIL, false, "m1"));
-        customers.send("c1", new Mail(EMAIL, true, "m2"));
-        await().until(() -> copies.places().contains("kinds/customers/dead-letters"));
-        customers.pause("c1");
-        customers.send("c1", new Mail(EMAIL, false, "m3"));
+    @DatabaseSource
+    @ExtendWith(OutputCaptureExtension.class)
+    void noTableAndNoMemoryHasAnErasedWorker(TestDatabase database, @TempDir Path folder, CapturedOutput log) {
+        DataSource pool = dispatch.pool(database.createAsRecommended(folder));
+        JdbcTemplate store = new JdbcTemplate(pool);
+        Workers<Customer> customers = start(shop().storingIn(pool));
+        customers.call("Bob", new Mail("bob@example.org", Effect.ARRIVES, "Bob's key"));
 
-        customers.terminate("c1");
-        await().until(copies::hasEnded);
-        assertThat(copies.places())
-                .contains("dispatch_workers", "dispatch_messages", "workers/customers/c1?ended=true");
+        plantEverywhere(customers);
+        transaction(pool).executeWithoutResult(status -> {
+            IntStream.range(0, 1_005).forEach(any -> customers.onCommit().send(ADA, new Mail(Effect.ARRIVES)));
+            customers.onCommit().put(ADA, new Customer(MARKER));
+        });
+        assertThat(tablesWithMarker(store)).isEqualTo(TABLES);
+        customers.erase(ADA);
 
-        customers.enlist("c1", BLANK);
-        customers.terminate("c1");
-        assertThat(copies.api
-                        .post()
-                        .uri(API + "kinds/customers/dead-letters/discard")
-                        .principal(() -> "operator")
-                        .contentType(MediaType.APPLICATION_JSON)
-                        .content("{\"name\": \"c1\", \"all\": true}"))
-                .bodyJson()
-                .isLenientlyEqualTo("{\"messages\": 2}");
+        assertThat(tablesWithMarker(store)).isEmpty();
+        assertThat(TABLES).allSatisfy(table -> assertThat(names(store, table)).doesNotContain(ADA));
+        assertThat(memoryWithMarker()).isEmpty();
+        assertThat(customers.find(ADA)).isEmpty();
+        assertThat(customers.findEnded(ADA)).isEmpty();
+        assertThat(names(store, "dispatch_workers")).containsExactly("Bob");
+        assertThat(names(store, "dispatch_keys")).containsExactly("Bob");
 
-        await().untilAsserted(() -> assertThat(copies.places()).isEmpty());
-        assertThat(customers.findEnded("c1").orElseThrow().state()).isEqualTo(BLANK);
+        assertThat(customers.call(ADA, new Mail("new@example.org", Effect.ARRIVES, MARKER)))
+                .isEqualTo(new Customer("new@example.org"));
+        assertThat(names(store, "dispatch_workers")).containsExactly(ADA, "Bob");
+        assertThat(log).doesNotContain("has lost rows");
     }
 
-    private record Copies(JdbcTemplate store, MockMvcTester api) {
-        /** The tables and routes that have the customer's address in any column or field. */
-        List<String> places() {
-            Stream<String> tables = TABLES.stream()
-                    .filter(table -> store.queryForList("SELECT * FROM " + table)
-                            .toString()
-                            .contains(EMAIL));
-            return Stream.concat(tables, ROUTES.stream().filter(this::shows)).toList();
+    @Test
+    void noInstanceWithoutAStoreHasAnErasedWorker() {
+        Workers<Customer> customers = start(shop());
+        start(shop());
+        dispatch.awaitMembers();
+        plantEverywhere(customers);
+        for (String sender : List.of("Bob", "Cy", "Dan")) {
+            customers.call(sender, new Mail("", Effect.GOES_TO_ADA, null)); // waits for room in the mailbox
+        }
+        assertThat(dispatch.instances())
+                .allSatisfy(each -> assertThat(memoryWithMarker(each)).isNotEmpty());
+
+        otherThanOwner(customers).erase(ADA);
+
+        assertThat(memoryWithMarker()).isEmpty();
+        assertThat(customers.find(ADA)).isEmpty();
+        assertThat(customers.findEnded(ADA)).isEmpty();
+    }
+
+    @Test
+    @Slow
+    void erasureSurvivesACrashOfAllEvenIfOtherChangesDoNotWaitForTheStore() {
+        DataSource pool = dispatch.pool(dispatch.memoryDatabase());
+        JdbcTemplate store = new JdbcTemplate(pool);
+        Workers<Customer> customers = start(shop().storingIn(pool).properties("dispatch.store.acknowledge=memory"));
+        start(shop().storingIn(pool).properties("dispatch.store.acknowledge=memory"));
+        dispatch.awaitMembers();
+        plantEverywhere(customers);
+        await().until(() -> tablesWithMarker(store).size() == 3);
+
+        otherThanOwner(customers).erase(ADA);
+
+        assertThat(tablesWithMarker(store)).isEmpty();
+        assertThat(memoryWithMarker()).isEmpty();
+        dispatch.instances().forEach(EngineInternals::crash);
+        assertThat(tablesWithMarker(store)).isEmpty();
+    }
+
+    @Test
+    void resultOfARunningTurnLeavesNothingAndItsCallerFails() {
+        DataSource pool = dispatch.pool(dispatch.memoryDatabase());
+        Workers<Customer> customers = start(shop().storingIn(pool));
+        AtomicReference<Optional<Status<Customer>>> watched = new AtomicReference<>(Optional.empty());
+        var _ = customers.watch(ADA, watched::set);
+        customers.enlist(ADA, new Customer(MARKER));
+        var call = CompletableFuture.supplyAsync(
+                () -> customers.call(ADA, new Mail(Effect.BLOCKS)), Thread::startVirtualThread);
+        await().until(() -> gate.hasQueuedThreads() && watched.get().isPresent());
+
+        try {
+            customers.erase(ADA);
+            assertThatThrownBy(call::join)
+                    .cause()
+                    .isInstanceOf(MessageFailedException.class)
+                    .hasMessageContaining("erased");
+            await().until(() -> watched.get().isEmpty());
+            customers.enlist(ADA, new Customer("new@example.org"));
+        } finally {
+            gate.release();
         }
 
-        private boolean shows(String route) {
-            var answer = api.get().uri(API + route).principal(() -> "operator").exchange();
-            assertThat(answer).hasStatusOk();
-            return new String(answer.getResponse().getContentAsByteArray(), StandardCharsets.UTF_8).contains(EMAIL);
-        }
+        // This message waits until the attempt of the erased worker has ended
+        assertThat(customers
+                        .call(ADA, new Mail("next@example.org", Effect.ARRIVES, null))
+                        .email())
+                .isEqualTo("next@example.org");
+        assertThat(tablesWithMarker(new JdbcTemplate(pool))).isEmpty();
+        await().untilAsserted(() -> assertThat(memoryWithMarker()).isEmpty());
+    }
 
-        boolean hasEnded() {
-            return !store.queryForList("SELECT name FROM dispatch_workers WHERE ended_at IS NOT NULL")
-                    .isEmpty();
+    @Test
+    void retryCompletesAFailedErasureOfAnEndedWorker() {
+        DataSource pool = dispatch.pool(dispatch.memoryDatabase());
+        JdbcTemplate store = new JdbcTemplate(pool);
+        Workers<Customer> customers = start(shop().storingIn(pool));
+        customers.call(ADA, new Mail(MARKER, Effect.FINISHES, MARKER));
+        assertThatThrownBy(() -> transaction(pool).executeWithoutResult(status -> customers.erase(ADA)))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("a rollback cannot undo it");
+
+        for (String table : List.of("dispatch_workers", "dispatch_keys")) {
+            String key = table.equals("dispatch_keys") ? "digest, kind" : "kind, roster, name";
+            store.execute("CREATE TABLE audit AS SELECT %s FROM %s".formatted(key, table));
+            store.execute("ALTER TABLE audit ADD FOREIGN KEY (%1$s) REFERENCES %2$s (%1$s)".formatted(key, table));
+            assertThatThrownBy(() -> customers.erase(ADA))
+                    .isInstanceOf(WorkersUnavailableException.class)
+                    .hasMessageContaining("erase it again");
+            assertThat(tablesWithMarker(store)).contains(table);
+            store.execute("DROP TABLE audit");
         }
+        customers.erase(ADA);
+
+        assertThat(tablesWithMarker(store)).isEmpty();
+        assertThat(memoryWithMarker()).isEmpty();
+        assertThat(customers.findEnded(ADA)).isEmpty();
+    }
+
+    /**
+     * Leaves an ended worker, a reply, a key, a failed call, a dead letter, and a paused worker with a full mailbox.
+     */
+    private static void plantEverywhere(Workers<Customer> customers) {
+        customers.call(ADA, new Mail(Effect.FINISHES));
+        assertThatThrownBy(() -> customers.call(ADA, new Mail(Effect.BOUNCES))).hasMessageContaining(MARKER);
+        customers.send(ADA, new Mail(Effect.BOUNCES));
+        customers.call(ADA, new Mail(MARKER, Effect.ARRIVES, MARKER));
+        customers.pause(ADA);
+        customers.send(ADA, new Mail(Effect.ARRIVES));
+        customers.send(ADA, new Mail(Effect.ARRIVES));
+    }
+
+    private InstanceBuilder shop() {
+        return dispatch.application(Shop.class)
+                .singleton("gate", gate)
+                .properties("dispatch.workers.customers.max-attempts=1", "dispatch.workers.customers.max-messages=2");
+    }
+
+    private static Workers<Customer> start(InstanceBuilder shop) {
+        return workers(shop.run(), "customers");
+    }
+
+    private Workers<Customer> otherThanOwner(Workers<Customer> any) {
+        boolean isFirstOwner =
+                EngineInternals.instances(dispatch.instance(0)).self().name().equals(any.instanceOf(ADA));
+        return workers(dispatch.instance(isFirstOwner ? 1 : 0), "customers");
+    }
+
+    private static TransactionTemplate transaction(DataSource pool) {
+        return new TransactionTemplate(new JdbcTransactionManager(pool));
+    }
+
+    private static List<String> names(JdbcTemplate store, String table) {
+        return store.queryForList("SELECT name FROM " + table + " ORDER BY name", String.class);
+    }
+
+    private static List<String> tablesWithMarker(JdbcTemplate store) {
+        return TABLES.stream().filter(table -> hasMarker(store, table)).toList();
+    }
+
+    private static boolean hasMarker(JdbcTemplate store, String table) {
+        return store.query("SELECT * FROM " + table, (row, index) -> {
+                    StringBuilder text = new StringBuilder();
+                    for (int column = 1; column <= row.getMetaData().getColumnCount(); column++) {
+                        text.append(row.getString(column));
+                    }
+                    return text.toString();
+                })
+                .toString()
+                .contains(MARKER);
+    }
+
+    private List<String> memoryWithMarker() {
+        return dispatch.instances().stream()
+                .flatMap(each -> memoryWithMarker(each).stream())
+                .toList();
+    }
+
+    /** Repeats the search only if the engine has changed a collection under it. */
+    private static List<String> memoryWithMarker(ApplicationContext instance) {
+        return await().ignoreException(ConcurrentModificationException.class)
+                .until(() -> EngineInternals.pathsTo(MARKER, instance), any -> true);
     }
 }

@@ -12,6 +12,7 @@ import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.OutboxRow.Operation;
+import dev.dispatch.engine.model.value.WorkerId;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -163,6 +164,14 @@ public interface FollowUpCommand extends RosterCommand<Integer> {
             return done == 0 && replacement != null
                     ? replacement.forBackups(CommandHandler.UpdateResult.OUTDATED.ordinal())
                     : new Apply(List.copyOf(followUps.subList(0, done)), replacement, Integer.MAX_VALUE, now);
+        }
+    }
+
+    /** Asks a source for its follow-ups for a worker that is being erased. Answers the command that removes them. */
+    record FindFor(WorkerId target) implements RosterQuery<Confirm> {
+        @Override
+        public Confirm run(WorkerRoster roster) {
+            return new Confirm(roster.mail().followUps().idsFor(target));
         }
     }
 

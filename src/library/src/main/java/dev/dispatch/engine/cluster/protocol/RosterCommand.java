@@ -44,6 +44,11 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, WorkerRoster, 
         return true;
     }
 
+    /** Whether the caller waits for the store, even if {@code dispatch.store.acknowledge} lets other callers go on. */
+    default boolean requiresStore() {
+        return false;
+    }
+
     /** Whether this answer only asks the caller to try again, so that the store need not confirm it. */
     default boolean isConflict(R answer) {
         return false;

@@ -15,6 +15,7 @@ import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.RosterCount;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map.Entry;
@@ -193,6 +194,30 @@ public interface WorkerCommand {
         @Override
         public Predicate<String> affectedNames() {
             return selection.selectsName();
+        }
+    }
+
+    /** Erases a worker; see {@link CommandHandler#erase}. */
+    record EraseWorker(UUID command, WorkerId worker, List<UUID> followUps, long now)
+            implements RosterCommand<Integer> {
+        @Override
+        public EraseWorker at(long ownerTime) {
+            return new EraseWorker(command, worker, followUps, ownerTime);
+        }
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.commands().erase(command, worker, followUps, now);
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return worker.name()::equals;
+        }
+
+        @Override
+        public boolean requiresStore() {
+            return true;
         }
     }
 

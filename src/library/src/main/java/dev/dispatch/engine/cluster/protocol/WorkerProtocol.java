@@ -11,6 +11,7 @@ import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.Erasure;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.model.mailbox.Message;
@@ -47,6 +48,7 @@ import dev.dispatch.engine.model.value.TurnHolds;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerId;
 import java.util.List;
 import java.util.Objects;
 
@@ -124,6 +126,10 @@ public final class WorkerProtocol {
                 recordType("dispatch.apply-follow-ups", FollowUpCommand.Apply.class),
                 recordType("dispatch.confirm-follow-ups", FollowUpCommand.Confirm.class),
                 recordType("dispatch.forget-follow-ups", FollowUpCommand.Forget.class),
+                recordType("dispatch.find-follow-ups-for", FollowUpCommand.FindFor.class),
+                recordType("dispatch.worker-id", WorkerId.class),
+                recordType("dispatch.erase-worker", WorkerCommand.EraseWorker.class),
+                recordType("dispatch.erasure", Erasure.class),
                 recordType("dispatch.timed", WorkerCommand.Timed.class),
                 recordType("dispatch.awaited", WorkerCommand.Awaited.class),
                 recordType("dispatch.if-compared", WorkerCommand.IfCompared.class),

@@ -28,6 +28,10 @@ public final class UsedKeys {
         bytes -= removed == null ? 0 : removed.heapBytes();
     }
 
+    public void removeAll(String name) {
+        all().stream().filter(used -> used.name().equals(name)).forEach(used -> remove(name, used.key()));
+    }
+
     public void expire(long now) {
         while (nextExpiry() <= now) {
             UsedKey oldest = keys.values().iterator().next();

@@ -5,6 +5,7 @@ import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PackedEntries {
     private static final int CACHED_TEMPLATES = 16;
+    private static final Set<History.Outcome> ROUTINE = Set.of(History.Outcome.COMPLETED, History.Outcome.RECEIVED);
 
     /**
      * The row of each packed worker. A running worker keeps its stale row, so that the result of the turn can reuse the
@@ -110,8 +112,9 @@ public final class PackedEntries {
     }
 
     private @Nullable History templateFor(@Nullable History history) {
-        if (history == null || history.earlier() != null) {
-            return history; // other workers rarely have the same earlier lines
+        // Other workers rarely have the same earlier lines, and the text of a failure must not outlive an erasure
+        if (history == null || history.earlier() != null || !ROUTINE.contains(history.outcome())) {
+            return history;
         }
         int index = Math.floorMod(history.host().hashCode(), CACHED_TEMPLATES);
         if (!fits(templateCache[index], history)) {

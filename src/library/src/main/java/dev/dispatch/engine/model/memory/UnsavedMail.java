@@ -96,6 +96,10 @@ public final class UnsavedMail {
         changes.remove(item.identity());
     }
 
+    public void forgetIf(Predicate<MailChange> isDropped) {
+        changes.values().removeIf(change -> isDropped.test(change.item()));
+    }
+
     /** Notes which workers have mail that a checkpoint leaves out. */
     public void omit(long checkpoint, Predicate<String> isRejected) {
         changes.values().stream()

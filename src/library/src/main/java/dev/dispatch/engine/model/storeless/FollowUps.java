@@ -5,6 +5,7 @@ import dev.dispatch.engine.model.mailbox.UsedKeys;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.FollowUp;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.WorkerId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -90,6 +91,12 @@ public final class FollowUps {
     public Stream<List<FollowUp>> firstOfEachTarget(int limit) {
         return byTarget.values().stream()
                 .map(queue -> queue.stream().limit(limit).toList());
+    }
+
+    /** The ids of the follow-ups that wait for a worker. */
+    public List<UUID> idsFor(WorkerId target) {
+        Deque<FollowUp> queue = byTarget.get(new Target(target.roster().kind(), target.name()));
+        return queue == null ? List.of() : queue.stream().map(FollowUp::id).toList();
     }
 
     /** Whether any waiting follow-up terminates the target of this one. */

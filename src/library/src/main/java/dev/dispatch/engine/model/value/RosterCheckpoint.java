@@ -1,6 +1,7 @@
 package dev.dispatch.engine.model.value;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.Erasure;
 import dev.dispatch.engine.model.mailbox.MailChange;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.UsedKey;
@@ -35,7 +36,12 @@ public record RosterCheckpoint(
      * @param messages new or changed. In a full checkpoint, they replace all stored messages of the roster, except
      *     those of skipped workers
      * @param followUps in the order in which they must become rows of the outbox
+     * @param erasures come before all else, because the checkpoint may have a new worker of the same name
      */
     public record Mail(
-            List<Envelope> messages, List<RemovedMessage> removed, List<UsedKey> keys, List<FollowUp> followUps) {}
+            List<Envelope> messages,
+            List<RemovedMessage> removed,
+            List<UsedKey> keys,
+            List<FollowUp> followUps,
+            List<Erasure> erasures) {}
 }

@@ -179,6 +179,11 @@ public record WorkerEntry(
         public static Attempt stored(String host, long dueAt, long since, boolean isReceiving) {
             return new Attempt(0, 0, NONE, host, dueAt, since, null, isReceiving ? ANY_MESSAGE : null, false);
         }
+
+        /** Keeps only what identifies this attempt, and so neither its message nor its trace. */
+        public Attempt withoutContent() {
+            return new Attempt(token, turnKey, process, "", dueAt, since, null, null, false);
+        }
     }
 
     /**

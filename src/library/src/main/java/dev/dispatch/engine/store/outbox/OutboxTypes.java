@@ -3,7 +3,6 @@ package dev.dispatch.engine.store.outbox;
 import static dev.dispatch.engine.member.RecordCodec.recordType;
 
 import dev.dispatch.engine.member.CompactType;
-import dev.dispatch.engine.model.value.WorkerId;
 import java.util.List;
 
 /** The Compact types of the commands that the outbox sends to rosters. */
@@ -15,7 +14,6 @@ public final class OutboxTypes {
                 recordType("dispatch.apply-outbox", ApplyOutbox.class),
                 recordType("dispatch.outbox-change", ApplyOutbox.Change.class),
                 recordType("dispatch.pending-row", PendingRow.class),
-                recordType("dispatch.worker-id", WorkerId.class),
                 recordType("dispatch.wake-relay", RelayNotifier.WakeUp.class));
     }
 }

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.store.tables;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.Erasure;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
 import dev.dispatch.engine.model.mailbox.UsedKey;
 import dev.dispatch.engine.model.roster.RosterId;
@@ -38,6 +39,7 @@ record RowChange(WorkerId worker, Statement statement, long bytes, Supplier<@Nul
 
     /** A chunk runs its statements in this order. */
     enum Statement {
+        ERASE_WORKER,
         END_WORKER,
         SAVE_WORKER,
         DELETE_MESSAGE,
@@ -48,13 +50,10 @@ record RowChange(WorkerId worker, Statement statement, long bytes, Supplier<@Nul
 
         void run(Dialect dialect, StatementPipeline pipeline, List<@Nullable Object[]> rows) {
             switch (this) {
+                case ERASE_WORKER ->
+                    batch(pipeline, "DELETE FROM dispatch_workers WHERE kind = ? AND roster = ? AND name = ?", rows);
                 case END_WORKER ->
-                    pipeline.jdbc()
-                            .batchUpdate(
-                                    "UPDATE dispatch_workers SET ended_at = ?" + LIVING + " AND name = ?",
-                                    rows.stream()
-                                            .map(row -> Arrays.asList(row).toArray())
-                                            .toList());
+                    batch(pipeline, "UPDATE dispatch_workers SET ended_at = ?" + LIVING + " AND name = ?", rows);
                 case SAVE_WORKER -> dialect.upsert(pipeline, WorkerColumn.UPSERT, rows);
                 case DELETE_MESSAGE -> dialect.deleteByKey(pipeline, MessageTable.UPSERT, rows);
                 case SAVE_MESSAGE -> dialect.upsert(pipeline, MessageTable.UPSERT, rows);
@@ -63,6 +62,15 @@ record RowChange(WorkerId worker, Statement statement, long bytes, Supplier<@Nul
                 case ADD_FOLLOW_UP -> dialect.insert(pipeline, OutboxColumns.INSERT, rows);
             }
         }
+
+        private static void batch(StatementPipeline pipeline, String sql, List<@Nullable Object[]> rows) {
+            pipeline.jdbc()
+                    .batchUpdate(
+                            sql,
+                            rows.stream()
+                                    .map(row -> Arrays.asList(row).toArray())
+                                    .toList());
+        }
     }
 
     /**
@@ -70,7 +78,12 @@ record RowChange(WorkerId worker, Statement statement, long bytes, Supplier<@Nul
      * mark is stale.
      */
     static List<RowChange> of(Database database, RosterId roster, RosterCheckpoint checkpoint, long now) {
-        List<RowChange> changes = new ArrayList<>(ofWorkers(database, roster, checkpoint, now));
+        List<RowChange> changes = new ArrayList<>();
+        for (Erasure erasure : checkpoint.mail().erasures()) {
+            changes.add(new RowChange(new WorkerId(roster, erasure.name()), Statement.ERASE_WORKER, 0, () ->
+                    new @Nullable Object[] {roster.kind(), roster.key(), erasure.name()}));
+        }
+        changes.addAll(ofWorkers(database, roster, checkpoint, now));
         for (RemovedMessage message : removals(database, roster, checkpoint)) {
             changes.add(new RowChange(new WorkerId(roster, message.name()), Statement.DELETE_MESSAGE, 0, () ->
                     new @Nullable Object[] {message.id().toString()}));

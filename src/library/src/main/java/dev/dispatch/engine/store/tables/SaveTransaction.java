@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store.tables;
 
+import dev.dispatch.engine.model.mailbox.Erasure;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.RejectedWorker;
@@ -69,6 +70,11 @@ final class SaveTransaction {
     void addRows(RosterId roster, RosterCheckpoint checkpoint) {
         changes.addAll(RowChange.of(database, roster, checkpoint, now));
         checkpoint.receipts().forEach(receipt -> receipts.put(receipt, roster.kind()));
+        for (Erasure erasure : checkpoint.mail().erasures()) {
+            // By their ids, because a deletion by name would wait for the rows of open transactions in MySQL
+            receipts.putAll(
+                    new OutboxTable(database).newestRows(new WorkerId(roster, erasure.name()), Integer.MAX_VALUE));
+        }
     }
 
     Outcome run() {

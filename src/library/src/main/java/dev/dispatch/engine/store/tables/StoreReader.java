@@ -99,6 +99,11 @@ public final class StoreReader {
         return new DeadRowScanner(database, lookups::execute, System::nanoTime);
     }
 
+    /** It uses the thread of the console's lookups too, for one page at a time. */
+    public ErasedRows erasedRows() {
+        return new ErasedRows(database, lookups);
+    }
+
     /** It shares the thread and the connection of single ends, whose queries are as short. */
     public StoredOutbox outboxLookups() {
         return new OutboxLookups(pooled, endLookups::execute);
@@ -114,7 +119,7 @@ public final class StoreReader {
         return text.codePointCount(0, text.length()) > WorkerName.MAX_LENGTH || text.contains("\0");
     }
 
-    private static <T> T lookUp(LookupThread thread, Callable<T> query) {
+    static <T> T lookUp(LookupThread thread, Callable<T> query) {
         try {
             return thread.call(query);
         } catch (StoreException e) {

@@ -49,6 +49,9 @@ public final class KindMetrics {
     private final Runnable failedCalls;
     private volatile List<FailureGroup> causesOfFailedCalls = List.of();
 
+    /** When a worker was last erased. The call of that worker may still fail, if it has begun by then. */
+    private long erasedAt = Long.MIN_VALUE;
+
     /** Empty unless the kind receives messages. */
     private final Map<TurnResult.Outcome, LongConsumer> messages = new EnumMap<>(TurnResult.Outcome.class);
 
@@ -189,16 +192,29 @@ public final class KindMetrics {
     }
 
     /** Counts a delivered result if it fails a call. Such a failure leaves no failing worker and no dead letter. */
-    public void countIfFailedCall(@Nullable Message message, TurnResult result, long now) {
+    public void countIfFailedCall(@Nullable Message message, TurnResult result, long beganAt, long now) {
         boolean isCall = message != null && message.caller() != null;
         if (isCall && result.outcome() == TurnResult.Outcome.GAVE_UP && !result.isRejection()) {
             failedCalls.run();
-            FailureGroup call = new FailureGroup(result.cause(), 1, result.name(), result.failure(), now, now);
+            addCause(new FailureGroup(result.cause(), 1, result.name(), result.failure(), now, now), beganAt, now);
+        }
+    }
+
+    private synchronized void addCause(FailureGroup call, long beganAt, long now) {
+        if (beganAt > erasedAt || erasedAt > now) { // the clock may have stepped back
             causesOfFailedCalls = FailureGroup.join(Stream.concat(failedCalls(now), Stream.of(call))).stream()
                     .sorted(Comparator.comparingLong(FailureGroup::lastAt).reversed())
                     .limit(MAX_CAUSES)
                     .toList();
         }
+    }
+
+    /** Drops the causes whose text comes from a worker that is being erased. Any thread may call it. */
+    public synchronized void forgetFailedCalls(String worker, long now) {
+        erasedAt = now;
+        causesOfFailedCalls = causesOfFailedCalls.stream()
+                .filter(each -> !each.worker().equals(worker))
+                .toList();
     }
 
     /** The causes of the last hour. Each group counts calls instead of workers. Any thread may ask. */

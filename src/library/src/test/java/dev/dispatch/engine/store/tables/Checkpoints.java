@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Makes and commits checkpoints without a roster. */
 public final class Checkpoints {
     public static final RosterCheckpoint.Mail NO_MAIL =
-            new RosterCheckpoint.Mail(List.of(), List.of(), List.of(), List.of());
+            new RosterCheckpoint.Mail(List.of(), List.of(), List.of(), List.of(), List.of());
 
     private Checkpoints() {}
 

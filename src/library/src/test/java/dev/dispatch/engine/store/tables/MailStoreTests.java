@@ -211,7 +211,8 @@ class MailStoreTests {
                 waiting("Ada", 1, 2),
                 List.of(),
                 List.of(new UsedKey("Ada", "key", 9)),
-                TestMail.followUps(List.of(TestMail.send(SITES, ODD_MESSAGE))).followUps());
+                TestMail.followUps(List.of(TestMail.send(SITES, ODD_MESSAGE))).followUps(),
+                List.of());
         List<String> tables = List.of("dispatch_messages", "dispatch_keys", "dispatch_outbox");
 
         assertThat(table.commit(0, Map.of(SITES, TestMail.checkpoint(Checkpoints.mark(1), mail)), 0))
@@ -292,7 +293,8 @@ class MailStoreTests {
                     messages,
                     List.of(),
                     List.of(),
-                    TestMail.followUps(List.of(row, row, row)).followUps());
+                    TestMail.followUps(List.of(row, row, row)).followUps(),
+                    List.of());
 
             FencedTable.Rejected outcome = (FencedTable.Rejected) TestMail.commit(table, SITES, mail, "Ada");
 

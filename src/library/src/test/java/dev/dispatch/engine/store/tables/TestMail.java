@@ -51,7 +51,7 @@ final class TestMail {
     }
 
     static RosterCheckpoint.Mail messages(List<Envelope> messages) {
-        return new RosterCheckpoint.Mail(messages, List.of(), List.of(), List.of());
+        return new RosterCheckpoint.Mail(messages, List.of(), List.of(), List.of(), List.of());
     }
 
     static RosterCheckpoint.Mail removals(List<Envelope> messages) {
@@ -61,11 +61,12 @@ final class TestMail {
                         .map(each -> new RemovedMessage(each.name(), each.id()))
                         .toList(),
                 List.of(),
+                List.of(),
                 List.of());
     }
 
     static RosterCheckpoint.Mail keys(List<UsedKey> keys) {
-        return new RosterCheckpoint.Mail(List.of(), List.of(), keys, List.of());
+        return new RosterCheckpoint.Mail(List.of(), List.of(), keys, List.of(), List.of());
     }
 
     static RosterCheckpoint.Mail followUps(List<OutboxRow> rows) {
@@ -75,7 +76,8 @@ final class TestMail {
                 List.of(),
                 rows.stream()
                         .map(row -> new FollowUp(UUID.randomUUID(), "Sender", row))
-                        .toList());
+                        .toList(),
+                List.of());
     }
 
     static RosterCheckpoint checkpoint(Mark from, RosterCheckpoint.Mail mail, String... workers) {

@@ -3,6 +3,7 @@ package dev.dispatch.engine.store.outbox.table;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.OutboxRow;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.StatementPipeline;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.RowMapper;
 
@@ -84,6 +86,21 @@ public final class OutboxTable {
         return database.query(jdbc -> jdbc.query(
                 "SELECT kind, count(*), min(created_at) FROM dispatch_outbox GROUP BY kind ORDER BY kind",
                 (row, index) -> new Backlog(row.getString(1), row.getLong(2), row.getLong(3))));
+    }
+
+    /** The newest committed rows of a worker, in the form that {@link #delete} takes. */
+    public Map<OutboxReceipt, String> newestRows(WorkerId worker, int limit) {
+        String kind = worker.roster().kind();
+        String select =
+                "SELECT id, created_at FROM dispatch_outbox WHERE name = ? AND kind = ? ORDER BY name DESC, kind DESC, id DESC"
+                        + database.dialect().limit(limit);
+        RowMapper<OutboxReceipt> receipt =
+                (row, index) -> new OutboxReceipt(worker.name(), row.getLong(1), row.getLong(2));
+        return database
+                .queryByIndex(
+                        jdbc -> database.dialect().committedOnly(jdbc).query(select, receipt, worker.name(), kind))
+                .stream()
+                .collect(Collectors.toMap(row -> row, row -> kind));
     }
 
     /** Deletes applied rows, each given with its kind, in the transaction of a save. */
