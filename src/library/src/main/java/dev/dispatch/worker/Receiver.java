@@ -21,7 +21,12 @@ import org.jspecify.annotations.Nullable;
  * failing message blocks no turn, and a failing turn blocks no message until the worker gives up.
  *
  * <p>The turn of {@link Schedule#at} runs after all messages that were committed by its time, even if they arrive
- * later. But it does not wait for a message that is failing, or that waits for another version.
+ * later. But it does not wait for a message that is failing, and then also overtakes the later messages in that
+ * mailbox, unless the mailbox is full. During an outage of the store, the turn waits, unless its kind sets
+ * {@code await-store=false}. A turn of {@code every} or {@code cron} does not wait for late messages.
+ *
+ * <p>An event can happen before a deadline, while its message is sent after it. So put the time of the event into the
+ * message.
  *
  * <p>After a message, the next scheduled turn keeps its id. It also keeps its time and backoff, unless the schedule has
  * changed or {@link Turn#next} was called. So with {@link Schedule#once}, a message causes no turn. For an idle
@@ -33,9 +38,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Turns and messages share the settings of the kind, such as its {@code limit} and {@code timeout}.
  *
- * <p>Because a worker handles one message at a time, it can limit work by key. For three exports at a time for each
- * tenant, export in {@link #receive}, and send each export to one of the workers {@code tenant/0} to {@code tenant/2}.
- * An export then waits for its own worker, even if another is free.
+ * <p>Because a worker handles one message at a time, it can limit work by key. For a rate by key, use
+ * {@link Turn#snooze}. For three exports at a time for each tenant, export in {@link #receive}, and send each export to
+ * one of the workers {@code tenant/0} to {@code tenant/2}. An export then waits for its own worker, even if another is
+ * free.
  *
  * @param <M> a record, or a sealed interface of records
  */

@@ -45,12 +45,34 @@ public interface Turn {
      */
     void finish();
 
+    /**
+     * Puts this turn or message off, and runs it again after the delay. That is no failure: it uses up no attempt, and
+     * {@link #id} and {@link #dueAt} stay the same. A snoozed message stays first in its mailbox, so later messages
+     * wait behind it. The delay survives a restart, unless all instances crash right after this attempt.
+     *
+     * <p>Return the state unchanged after this call. The attempt fails if it also changes the state, or uses
+     * {@link #next}, {@link #finish} or {@link Workers#afterTurn}. If it throws, it is an ordinary failure.
+     *
+     * <p>A snoozed turn blocks no message. Like a retry, it is brought forward by {@link Workers#run} and by an update.
+     * Its delay may pass further times of the schedule, and one late turn then stands for all.
+     *
+     * <p>A snoozed message blocks no turn of {@code every} or {@code cron}. But a turn of {@link Schedule#at} or
+     * {@link #next} follows the messages that were sent by its time, so such a message must not snooze to wait for it.
+     *
+     * <p>{@link Workers#call} waits for a snoozed message only until its timeout, but the message is still handled
+     * later.
+     *
+     * @param delay counts as at least a millisecond
+     */
+    void snooze(Duration delay);
+
     /** The number of this attempt: 1 at first, and one more after each failure. */
     int attempt();
 
     /**
      * Sets the delay of the retry if this attempt fails, instead of the backoff. The delay may pass the next scheduled
-     * turn and {@code max-retry-after}. The attempt still counts towards {@code max-attempts}.
+     * turn and {@code max-retry-after}. The attempt still counts towards {@code max-attempts}. To wait without a
+     * failure, use {@link #snooze}.
      *
      * <p>Such a failure counts even while the instance stops.
      */

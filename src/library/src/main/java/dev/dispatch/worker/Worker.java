@@ -83,8 +83,8 @@ public interface Worker<S> {
      * in the middle: pass {@link Turn#id} as an idempotency key.
      *
      * <p>If a proxy retries this method, as with {@code @Retryable}, all tries are one attempt. Dispatch undoes
-     * {@link Turn#finish}, {@link Turn#next} and {@link Workers#afterTurn} of a failed try. It cannot undo them if you
-     * retry inside this method.
+     * {@link Turn#finish}, {@link Turn#next}, {@link Turn#snooze} and {@link Workers#afterTurn} of a failed try. It
+     * cannot undo them if you retry inside this method.
      *
      * <p>Dispatch clears the MDC, the locale and the user of Spring Security between turns, but no other
      * {@code ThreadLocal}.

@@ -24,9 +24,9 @@ import java.util.stream.Stream;
  * except in a listener after a commit. The setting {@code dispatch.store.acknowledge} chooses other rules.
  *
  * <p>In a writing transaction, {@code enlist}, {@link #put}, {@link #update}, {@link #send}, {@link #run},
- * {@link #terminate} and {@link #terminateAll} throw an {@link IllegalStateException}, because their change would stay
- * after a rollback. Use {@link #onCommit} there. They do not throw in a listener after the commit, or in a
- * transactional test of Spring.
+ * {@link #terminate}, {@link #terminateAll} and {@link #erase} throw an {@link IllegalStateException}, because their
+ * change would stay after a rollback. Use {@link #onCommit} there. They do not throw in a listener after the commit, or
+ * in a transactional test of Spring.
  *
  * <p>A method throws an {@link IllegalArgumentException}, and changes nothing, if a new name is invalid, or if a state
  * or message is too large or would not come back equal from JSON.
@@ -293,7 +293,7 @@ public interface Workers<S> {
     /**
      * Removes a worker, and returns false if there is none of this name. Its waiting messages become dead letters. A
      * running attempt is interrupted, and its result is dropped. A new worker of this name waits until that attempt
-     * ends.
+     * ends. {@link #findEnded} still has the last state; {@link #erase} removes that too.
      */
     boolean terminate(String name);
 

@@ -34,6 +34,13 @@
  *
  * <p>A refresh of Spring Cloud changes no setting and no schedule. Spring AOT decides at build time which beans exist,
  * and so fixes {@code dispatch.enabled}, {@code dispatch.web.enabled} and {@code management.health.dispatch.enabled}.
+ *
+ * <h2>OpenTelemetry's Java agent</h2>
+ *
+ * <p>The agent alone does not trace turns. Add {@code spring-boot-micrometer-tracing-opentelemetry},
+ * {@code micrometer-tracing-bridge-otel}, and a bean that returns {@code GlobalOpenTelemetry.get()}. The agent also
+ * traces the store's own queries, so drop the spans whose {@code thread.name} begins with {@code worker-store} or
+ * {@code membership-heartbeat}.
  */
 @NullMarked
 package dev.dispatch.worker;

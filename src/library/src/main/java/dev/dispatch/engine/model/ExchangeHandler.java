@@ -340,6 +340,8 @@ final class ExchangeHandler {
      * Chooses what a due worker does next: its scheduled turn or its first message, whichever has been due for longer,
      * so that neither starves. A {@link Cutoff} also follows the messages that were sent in time, but have arrived
      * later. Returns null for the scheduled turn.
+     *
+     * <p>A message is due from its arrival in the mailbox, or a backlog in the outbox would starve periodic turns.
      */
     private @Nullable Envelope nextMessage(int slot, Request request, long now) {
         Envelope message = workers.firstMessage(slot);

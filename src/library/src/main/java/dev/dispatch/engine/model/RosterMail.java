@@ -234,8 +234,12 @@ public final class RosterMail {
         boolean undoesCreation =
                 result.outcome() == TurnResult.Outcome.DUPLICATE && first.status() == Envelope.Status.CREATING;
         switch (result.outcome()) {
-            case POSTPONED -> {
-                replaceFirst(first.postponed(result.failure(), result.next().at()));
+            case POSTPONED, SNOOZED -> {
+                long dueAt = result.next().at();
+                replaceFirst(
+                        result.outcome() == TurnResult.Outcome.SNOOZED
+                                ? first.snoozed(dueAt)
+                                : first.postponed(result.failure(), dueAt));
                 lifecycle.abandon(slot, entry);
                 return;
             }
@@ -655,12 +659,18 @@ public final class RosterMail {
         return expiry == WorkerSnapshot.NEVER ? expiry : expiry + CLEANUP_DELAY_MILLIS;
     }
 
-    /** Follows a step of the {@link RosterClock}. Only the retry of a failed message can be due later than now. */
+    /**
+     * Follows a step of the {@link RosterClock}. Only a message that has failed or was put off can be due later than
+     * now.
+     */
     void shiftTimes(long millis, long now) {
         replies.shift(millis);
         for (String name : mailboxes.names()) {
             mailboxes.reschedule(
-                    name, each -> Math.min(each.dueAt() + millis, each.attempts() == 0 ? now : WorkerSnapshot.NEVER));
+                    name,
+                    each -> Math.min(
+                            each.dueAt() + millis,
+                            each.attempts() == 0 && !each.isPostponed() ? now : WorkerSnapshot.NEVER));
             refresh(name);
         }
     }

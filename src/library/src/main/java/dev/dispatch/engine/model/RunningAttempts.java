@@ -107,7 +107,7 @@ final class RunningAttempts {
         if (entry == null || !result.belongsTo(entry.attempt())) {
             return;
         }
-        if (result.outcome() != TurnResult.Outcome.POSTPONED && !(entry.isReceiving() && result.isRejection())) {
+        if (!result.outcome().isPutOff() && !(entry.isReceiving() && result.isRejection())) {
             statistics.recordResult(result, now);
         }
         if (result.outcome() == TurnResult.Outcome.OUT_OF_MEMORY) {

@@ -119,6 +119,7 @@ final class WorkerLifecycle {
         FAIL(from(RUNNING, PAUSING), to(FAILING, PAUSED)),
         GIVE_UP(from(RUNNING, PAUSING), to(PAUSED)),
         SKIP(from(RUNNING, PAUSING), to(WAITING, PAUSED)),
+        SNOOZE(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
         RECEIVE(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
         CONTINUE(from(WAITING, FAILING, PAUSED), to(RUNNING, PAUSING)),
         FINISH(from(RUNNING, PAUSING), to(ENDED)),
@@ -245,6 +246,7 @@ final class WorkerLifecycle {
             case GAVE_UP -> giveUp(slot, entry, result, now);
             case SKIPPED -> skip(slot, entry, result, now);
             case POSTPONED -> postpone(slot, entry, result.next());
+            case SNOOZED -> snooze(slot, entry, result.next().at(), now, mustSave);
             default -> fail(slot, entry, result, now, mustSave);
         }
     }
@@ -391,6 +393,21 @@ final class WorkerLifecycle {
         } else if (!entry.runs().addsTurn()) { // a call of run keeps the turn due
             reschedule(slot, workers.entry(slot), next);
         }
+    }
+
+    /**
+     * Moves a turn to the time that the worker has asked for, or to now if {@code run} was called during the attempt.
+     * The turn keeps its id and its original deadline. It also keeps its failures and crashes, because its work is
+     * still to come.
+     */
+    private void snooze(int slot, WorkerEntry entry, long until, long now, boolean mustSave) {
+        EntryBuilder next = nextVersion(entry, now);
+        next.attempt = null;
+        next.runs =
+                entry.runs().afterSnooze(entry.turnDueAt(entry.runningAttempt().dueAt()));
+        transition(
+                Event.SNOOZE, slot, entry, next.build(), entry.runs().retriesAtOnce() ? Math.min(now, until) : until);
+        changes.attemptEnded(slot, entry, mustSave);
     }
 
     // Attempts that will never have a result

@@ -171,7 +171,12 @@ final class RunningTurn<S> implements Turn {
                 Decoded<S> before = kind.codec().read(entry.state());
                 requests.addArgument(
                         before.state(), () -> kind.codec().read(entry.state()).state());
-                succeed(before, task.call(before.state(), this));
+                S after = task.call(before.state(), this);
+                if (requests.snooze == null) {
+                    succeed(before, after);
+                } else {
+                    endSnoozed(before.state(), after, requests.snooze);
+                }
             }
         } catch (UnplacedFieldsException e) {
             requests.close();
@@ -211,6 +216,20 @@ final class RunningTurn<S> implements Turn {
             ending = new Ending(Outcome.COMPLETED, next, "");
         }
         end(ending, state, collectEffects(now));
+    }
+
+    /** A snoozed attempt commits nothing. So it fails if the worker has asked for more, which would be lost. */
+    private void endSnoozed(S before, @Nullable S after, Duration delay) {
+        if (!before.equals(after)
+                || requests.finishes
+                || requests.delay != null
+                || !requests.close().isEmpty()) {
+            throw new IllegalStateException(
+                    "After turn.snooze, return the state unchanged, and use neither next, finish nor afterTurn");
+        }
+        long until =
+                Math.max(clock.millis() + 1, Timing.ceilMillis(clock.instant().plus(delay)));
+        end(new Ending(Outcome.SNOOZED, entry, until, ""), null, null);
     }
 
     /**
@@ -288,7 +307,8 @@ final class RunningTurn<S> implements Turn {
         isTimedOut =
                 millis - poolWaitMillis() > kind.settingsOf(name()).timeout().toMillis();
         long cause = failedWith == null ? 0 : FailureGroup.cause(failedWith.fingerprint(), ending.failure(), name());
-        if (isMessage() && (ending.outcome() == Outcome.FAILED || ending.outcome() == Outcome.POSTPONED)) {
+        if (isMessage()
+                && (ending.outcome() == Outcome.FAILED || ending.outcome().isPutOff())) {
             messageRetryMillis = Math.max(0, ending.next().at() - clock.millis());
         }
         result = new TurnResult(
@@ -340,6 +360,11 @@ final class RunningTurn<S> implements Turn {
     @Override
     public void finish() {
         requests.finishes = true;
+    }
+
+    @Override
+    public void snooze(Duration delay) {
+        requests.snooze = delay.isNegative() ? Duration.ZERO : WorkerSettings.capped(delay);
     }
 
     @Override
@@ -453,7 +478,7 @@ final class RunningTurn<S> implements Turn {
         return Objects.requireNonNull(result);
     }
 
-    /** The delay until the next attempt of a message that has failed or was postponed; otherwise -1. */
+    /** The delay until the next attempt of a message that has failed or was put off; otherwise -1. */
     long messageRetryMillis() {
         return messageRetryMillis;
     }
@@ -481,7 +506,7 @@ final class RunningTurn<S> implements Turn {
      */
     @Nullable
     String handledFailure() {
-        return failedWith == null && result().outcome() != Outcome.POSTPONED ? task.handledFailure() : null;
+        return failedWith == null && !result().outcome().isPutOff() ? task.handledFailure() : null;
     }
 
     boolean isMessage() {

@@ -137,6 +137,7 @@ public final class TurnObserver {
         return switch (result.outcome()) {
             case DUPLICATE -> "duplicate";
             case POSTPONED -> "postponed";
+            case SNOOZED -> "snoozed";
             default -> result.isFailure() ? "failed" : "completed";
         };
     }

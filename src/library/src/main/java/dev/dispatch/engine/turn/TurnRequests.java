@@ -31,6 +31,9 @@ final class TurnRequests {
     @Nullable
     Duration retryDelay;
 
+    @Nullable
+    Duration snooze;
+
     boolean finishes;
 
     private final List<OutboxRow> followUps = new ArrayList<>();
@@ -93,12 +96,14 @@ final class TurnRequests {
      */
     private synchronized Runnable savepoint() {
         Duration savedDelay = delay;
+        Duration savedSnooze = snooze;
         boolean savedFinishes = finishes;
         int savedCount = followUps.size();
         long savedBytes = followUpBytes;
         return () -> {
             synchronized (this) {
                 delay = savedDelay;
+                snooze = savedSnooze;
                 finishes = savedFinishes;
                 List<OutboxRow> undone = followUps.subList(savedCount, followUps.size());
                 release(undone);

@@ -250,9 +250,12 @@ public record WorkerKind<S>(
                 : timing.afterDeploy(before, entry.lastDueAt(), now, spread(name));
     }
 
-    /** Whether the scheduled turn is due, running or failing. The end of that turn asks for the schedule. */
+    /** Whether the scheduled turn is due, running, failing or snoozed. The end of that turn asks for the schedule. */
     public static boolean isTurnPending(WorkerEntry entry, long nextTurnAt, long now) {
-        return (entry.attempt() != null && !entry.isReceiving()) || entry.isFailing() || nextTurnAt <= now;
+        return (entry.attempt() != null && !entry.isReceiving())
+                || entry.isFailing()
+                || entry.runs().isSnoozed()
+                || nextTurnAt <= now;
     }
 
     /** Hashes a name to a number from 0 to 1, which spreads the new deadlines evenly, also for similar names. */
@@ -270,6 +273,7 @@ public record WorkerKind<S>(
                 && entry.dueSince(dueAt) < jobs.startedAt()
                 && entry.deadline(dueAt).isPlanned()
                 && !entry.isFailing()
+                && !entry.runs().isSnoozed()
                 && entry.crashes() == 0
                 && !entry.runs().addsTurn();
     }

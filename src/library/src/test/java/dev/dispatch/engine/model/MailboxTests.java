@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.Erasure;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.RemovedMessage;
@@ -28,6 +29,7 @@ import dev.dispatch.engine.model.value.TurnResult.Outcome;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -333,6 +335,46 @@ class MailboxTests {
         roster.retryRejected();
 
         assertThat(checkpoint().mail().followUps()).hasSize(earlierSaveCommitsLate ? 0 : 1);
+    }
+
+    @Test
+    void erasureOfARejectedWorkerSavesOnlyItsFollowUpsForOthersAndLetsNoRowIn() {
+        useStore();
+        send("a");
+        handle();
+        send("b");
+        roster.saveLog().reject(List.of(new RejectedWorker("Ada", "too long")));
+
+        roster.commands().erase(UUID.randomUUID(), new WorkerId(new RosterId("notes", 0), "Ada"), List.of(), now);
+        roster = copy();
+
+        OutboxReceipt row = new OutboxReceipt("Ada", 1, now);
+        assertThat(roster.outbox().apply(row, roster.saveLog().storedMark(), () -> true, false, false, now))
+                .isFalse();
+        RosterCheckpoint erasure = checkpoint();
+        assertThat(erasure.workers()).isEmpty();
+        assertThat(erasure.mail().messages()).isEmpty();
+        assertThat(erasure.mail().keys()).isEmpty();
+        assertThat(erasure.mail().followUps()).hasSize(1);
+        assertThat(erasure.mail().erasures()).containsExactly(new Erasure("Ada"));
+        commit(erasure);
+        assertThat(roster.outbox().apply(row, roster.saveLog().storedMark(), () -> true, false, false, now))
+                .isTrue();
+    }
+
+    @Test
+    void snoozeKeepsItsLengthWhenTheClockSteps() {
+        send("a");
+        WorkerEntry.Attempt attempt = begin().runningAttempt();
+        Deadline later = Deadline.chosen(now + 5_000, 1);
+        exchange(
+                0,
+                new TurnResult(
+                        "Ada", attempt.token(), attempt.turnKey(), null, later, "", Outcome.SNOOZED, 0, null, 0, null));
+
+        roster.setTime(now + HOURS, 0);
+
+        assertThat(roster.nextDueAt()).isEqualTo(later.at() + HOURS);
     }
 
     @Test

@@ -35,6 +35,7 @@ import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.dialect.Dialects;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
@@ -459,6 +460,49 @@ class WorkerStoreTests {
         review();
         review();
         assertThat(living()).isEqualTo(4);
+    }
+
+    @Test
+    void erasedRowIsNoLostRow() {
+        review();
+        enlist(FIRST, "w", 1);
+        IntStream.range(0, 3).forEach(check -> review());
+        roster(FIRST).commands().erase(UUID.randomUUID(), new WorkerId(FIRST, "w0"), List.of(), LONG_AGO);
+        review();
+        commits.set(0);
+
+        IntStream.range(0, 3).forEach(check -> review());
+
+        assertThat(living()).isZero();
+        assertThat(commits).hasValue(0);
+    }
+
+    @Test
+    void namesakeInTheSaveOfAnErasureStays() {
+        review();
+        enlist(FIRST, "w", 1);
+        review();
+
+        roster(FIRST).commands().erase(UUID.randomUUID(), new WorkerId(FIRST, "w0"), List.of(), LONG_AGO);
+        enlist(FIRST, "w", 1);
+        review();
+
+        assertThat(sql.queryForList("SELECT enlisted_at FROM dispatch_workers", Long.class))
+                .containsExactly(LONG_AGO + 1);
+    }
+
+    @Test
+    void keysOfAnErasedWorkerAreFoundInAllPages() {
+        sql.update("""
+                WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 60000)
+                INSERT INTO dispatch_keys (digest, kind, name, idempotency_key, expires_at)
+                SELECT n, iif(n % 2, 'b', 'a'), iif(n % 5, 'Bob', 'Ada'), n, n / 7 FROM numbers""");
+
+        store.reader().erasedRows().deleteKeys(new WorkerId(FIRST, "Ada"));
+
+        assertThat(sql.queryForList(
+                        "SELECT kind || name || count(*) FROM dispatch_keys GROUP BY kind, name", String.class))
+                .containsExactlyInAnyOrder("aBob24000", "bBob24000", "bAda6000");
     }
 
     @Test

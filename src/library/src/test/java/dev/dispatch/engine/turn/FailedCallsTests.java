@@ -62,6 +62,20 @@ class FailedCallsTests {
     }
 
     @Test
+    void callThatFailsDuringAnErasureLeavesNoText() {
+        call("Bob", new IllegalArgumentException("No price for Bob"));
+        loop.onMessage = turn -> {
+            turns.forgetFailedCalls("Ada");
+            throw new IllegalStateException("No price for Ada");
+        };
+
+        loop.call("Ada", "a");
+        loop.pass(10);
+
+        assertThat(turns.failedCalls()).extracting(FailureGroup::worker).containsExactly("Bob");
+    }
+
+    @Test
     void rejectionIsNoFailedCallEvenIfItIsWrapped() {
         call("Ada", new MessageRejectedException(""));
         call("Bob", new IllegalStateException(new MessageRejectedException("Too\nlate") {}));

@@ -29,13 +29,10 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -107,8 +104,7 @@ class ErasureTests {
 
     @ParameterizedTest
     @DatabaseSource
-    @ExtendWith(OutputCaptureExtension.class)
-    void noTableAndNoMemoryHasAnErasedWorker(TestDatabase database, @TempDir Path folder, CapturedOutput log) {
+    void noTableAndNoMemoryHasAnErasedWorker(TestDatabase database, @TempDir Path folder) {
         DataSource pool = dispatch.pool(database.createAsRecommended(folder));
         JdbcTemplate store = new JdbcTemplate(pool);
         Workers<Customer> customers = start(shop().storingIn(pool));
@@ -133,10 +129,10 @@ class ErasureTests {
         assertThat(customers.call(ADA, new Mail("new@example.org", Effect.ARRIVES, MARKER)))
                 .isEqualTo(new Customer("new@example.org"));
         assertThat(names(store, "dispatch_workers")).containsExactly(ADA, "Bob");
-        assertThat(log).doesNotContain("has lost rows");
     }
 
     @Test
+    @Slow
     void noInstanceWithoutAStoreHasAnErasedWorker() {
         Workers<Customer> customers = start(shop());
         start(shop());

@@ -86,6 +86,12 @@ public record Envelope(
         return new Envelope(message, position, status, retryAt, attempts, failingSince, reason);
     }
 
+    /** Moves the next attempt at the wish of the worker. The key is checked by then, so the message is no repeat. */
+    public Envelope snoozed(long until) {
+        return postponed(attempts == 0 ? "The worker has snoozed the message" : failure, until)
+                .with(Status.WAITING);
+    }
+
     public Envelope dead(String reason, long now) {
         return new Envelope(message.withoutCaller(), position, Status.DEAD, now, attempts, failingSince, reason);
     }

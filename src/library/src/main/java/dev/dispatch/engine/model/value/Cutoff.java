@@ -15,7 +15,8 @@ import dev.dispatch.engine.model.roster.WorkerSnapshot;
  *       withdraws the turn.
  * </ul>
  *
- * <p>Later messages do not count, so a flood cannot starve the turn.
+ * <p>Later messages do not count, so a flood cannot starve the turn. Nor do the rows of other workers, or any backlog
+ * in the outbox would delay all deadlines.
  */
 public final class Cutoff {
 

@@ -40,7 +40,7 @@ public record TurnResult(
     public boolean isFailure() {
         return switch (outcome) {
             case FAILED, OUT_OF_MEMORY, GAVE_UP, SKIPPED -> true;
-            case COMPLETED, FINISHED, DUPLICATE, POSTPONED -> false;
+            case COMPLETED, FINISHED, DUPLICATE, POSTPONED, SNOOZED -> false;
         };
     }
 
@@ -80,7 +80,7 @@ public record TurnResult(
             case COMPLETED -> type == null ? History.Outcome.COMPLETED : History.Outcome.RECEIVED;
             case FINISHED -> History.Outcome.FINISHED;
             case DUPLICATE -> History.Outcome.DUPLICATE;
-            case FAILED, OUT_OF_MEMORY, GAVE_UP, SKIPPED, POSTPONED -> History.Outcome.FAILED;
+            case FAILED, OUT_OF_MEMORY, GAVE_UP, SKIPPED, POSTPONED, SNOOZED -> History.Outcome.FAILED;
         };
         String text = !isFailure() ? type : type == null ? failure : type + ": " + failure;
         return History.of(attempt.since(), tookMillis, ended, attempt.host(), text, trace);
@@ -104,7 +104,14 @@ public record TurnResult(
          * This instance cannot run the attempt now, such as for a message of an unknown type. The attempt does not
          * count.
          */
-        POSTPONED
+        POSTPONED,
+        /** The worker has called {@code Turn.snooze}. The attempt does not count. */
+        SNOOZED;
+
+        /** Whether the same attempt is still to come. */
+        public boolean isPutOff() {
+            return this == POSTPONED || this == SNOOZED;
+        }
     }
 
     /**

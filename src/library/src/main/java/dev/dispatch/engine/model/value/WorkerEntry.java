@@ -308,7 +308,10 @@ public record WorkerEntry(
 
     /** The deadline of the present turn; {@code dueAt} is that of its next or running attempt. */
     public long turnDueAt(long dueAt) {
-        return failure != null && isFailing() ? failure.dueAt() : dueAt;
+        if (failure != null && isFailing()) {
+            return failure.dueAt();
+        }
+        return runs.isSnoozed() ? runs.snoozedDueAt() : dueAt;
     }
 
     /** The deadline of the present turn with its reasons; {@code dueAt} is as for {@link #turnDueAt}. */

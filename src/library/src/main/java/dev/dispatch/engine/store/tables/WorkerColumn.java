@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A value is a string, a whole number or null. Times are epoch milliseconds. The columns {@code term} and
  * {@code stamp} are unused.
  *
+ * <p>On PostgreSQL, an application may index a field, such as {@code ((state::jsonb ->> 'address'))}. Each save must
+ * then update that index.
+ *
  * <p>Where {@code jsonb} refuses a character or a number, {@code state} has a substitute, and {@code exact_state} has
  * the original.
  */

@@ -159,6 +159,7 @@ public final class KindMetrics {
             case FAILED, OUT_OF_MEMORY -> "failed";
             case GAVE_UP, SKIPPED -> "gave_up";
             case POSTPONED -> "postponed";
+            case SNOOZED -> "snoozed";
         };
         return meters.timer(
                 "dispatch.messages.attempts",
@@ -226,7 +227,7 @@ public final class KindMetrics {
         TurnResult.Outcome outcome = result.outcome();
         if (isMessage) {
             messages.getOrDefault(outcome, nanos -> {}).accept(tookNanos);
-        } else if (outcome != TurnResult.Outcome.POSTPONED) {
+        } else if (!outcome.isPutOff()) {
             (result.isFailure() ? failed : completed).accept(tookNanos);
         }
         if (outcome == TurnResult.Outcome.SKIPPED) {

@@ -467,7 +467,7 @@ class WorkerTableTests {
                 NOW,
                 3,
                 TurnHolds.NONE,
-                new ManualRuns(true, true, false, 2),
+                new ManualRuns(true, true, false, 2, 1_500),
                 false,
                 0,
                 failure,
