@@ -218,6 +218,9 @@ enum FaultScript {
         }
     },
 
+    /** Customers are erased while commits arrive late. */
+    ERASURES(List.of(Target.STEADY), 2, 8_000, Fault.LATE_COMMITS),
+
     /** Three threads send to one worker without a pause. Its messages and its scheduled turns must both go on. */
     SENDERS_NEVER_PAUSE(List.of(Target.STEADY), 2, 0, Fault.MIGRATION) {
         @Override

@@ -20,6 +20,7 @@ import dev.dispatch.engine.store.tables.MemberList;
 import dev.dispatch.engine.store.tables.SimulatedInstanceTable;
 import dev.dispatch.engine.store.tables.SimulatedRows;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,8 @@ enum PlantedBug {
     /** The effect of a row is saved, and the row stays. */
     RECEIPT_IS_LOST(Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE, FaultScript.LATE_COMMITS, 1),
 
+    /** The save of an erasure leaves the waiting rows of the outbox. */
+    ERASURE_KEEPS_OUTBOX(Invariant.ERASED_WORKER_IS_GONE, FaultScript.ERASURES, 1),
     /** A roster forgets that it has accepted a send, and accepts a late copy too. */
     SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 30),
 
@@ -141,12 +144,15 @@ enum PlantedBug {
     }
 
     FencedTable.Outcome commit(SimulatedRows rows, long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
-        Map<Long, OutboxRow> kept = this == RECEIPT_IS_LOST ? Map.copyOf(rows.outbox) : Map.of();
+        Map<Long, OutboxRow> kept =
+                new HashMap<>(this == RECEIPT_IS_LOST || this == ERASURE_KEEPS_OUTBOX ? rows.outbox : Map.of());
         checkpoints.forEach((id, checkpoint) -> {
             if (this == SAVE_IGNORES_MARK && epoch == rows.list.epoch()) {
                 rows.marks.put(id, checkpoint.from());
             } else if (this == DELETE_BEFORE_SAVE) {
                 checkpoint.receipts().forEach(receipt -> rows.outbox.remove(receipt.id()));
+            } else if (this == ERASURE_KEEPS_OUTBOX) {
+                checkpoint.receipts().forEach(receipt -> kept.remove(receipt.id()));
             }
         });
         FencedTable.Outcome outcome =

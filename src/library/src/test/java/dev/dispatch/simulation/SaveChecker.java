@@ -41,13 +41,14 @@ final class SaveChecker {
                 world.log("the store has %s", row.worker());
                 if (SimulatedTransactions.has(name)) {
                     world.transactions.saved(old == null ? null : old.worker(), row.worker());
-                } else {
+                } else if (!SimulatedCustomers.has(name)) {
                     check(old == null ? null : old.worker(), row.worker());
                 }
             }
         });
         world.transactions.checkStore();
         world.messages.checkStore();
+        world.customers.checkStore();
     }
 
     /**

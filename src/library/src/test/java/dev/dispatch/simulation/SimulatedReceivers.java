@@ -62,6 +62,9 @@ final class SimulatedReceivers {
             throws InterruptedException {
         Target self = Target.valueOf(turn.name());
         world.turns.began(instance, turn, world.workers.origin(state), message);
+        if (world.workers.snoozes(instance, turn)) {
+            return state;
+        }
         List<SimulatedMessage> followUps = world.senders.followUp(instance, self, turn);
         Behavior behavior = message == null ? behaviorOfTurn(self) : message.behavior;
         boolean misbehaves = behavior == Behavior.FLAKY && !world.haveFaultsEnded && world.random.nextBoolean();

@@ -1,5 +1,6 @@
 package dev.dispatch.simulation;
 
+import dev.dispatch.engine.call.FollowUpDelivery;
 import dev.dispatch.engine.call.KindConnection;
 import dev.dispatch.engine.call.ReplyWaiter;
 import dev.dispatch.engine.cluster.LocatedWorker;
@@ -9,16 +10,19 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.simulation.SimulatedWorkers.State;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -113,6 +117,22 @@ final class SimulatedRosterClient implements KindConnection<State> {
             return new KeyCheck(isStored ? KeyCheck.Result.STORED : KeyCheck.Result.NOT_FOUND, null, keptSince);
         } catch (StoreException e) {
             throw new WorkersUnavailableException(SimulatedSenders.UNCHECKED, e);
+        }
+    }
+
+    @Override
+    public List<UUID> dropWaitingChanges(WorkerId worker) {
+        return world.scenario.hasStore() ? List.of() : FollowUpDelivery.withdraw(List.of(this), worker);
+    }
+
+    @Override
+    public void dropLeftovers(WorkerId worker) {
+        try {
+            if (world.scenario.hasStore()) {
+                instance.store().deleteKeys(worker.name());
+            }
+        } catch (StoreException e) {
+            throw new WorkersUnavailableException("Cannot delete the keys", e);
         }
     }
 

@@ -53,6 +53,9 @@ final class SimulatedSenders {
 
     /** A saved dead letter has no body, so each save must show its messages here first. */
     SimulatedMessage find(Message message) {
+        if (SimulatedCustomers.has(message.name())) {
+            return SimulatedCustomers.ANY_MESSAGE;
+        }
         if (message.hasBody()) {
             byId.put(message.id(), all.get(SimulatedWorkers.number(message.body())));
         }

@@ -298,6 +298,10 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
         loop.requestSave(kind, roster);
     }
 
+    void deleteKeys(String name) {
+        var _ = connection.write(rows -> rows.mail.deleteKeys(name));
+    }
+
     void requestRelay(Collection<WorkerId> workers) {
         loop.requestRelay(workers);
     }

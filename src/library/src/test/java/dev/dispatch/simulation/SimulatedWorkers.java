@@ -191,6 +191,9 @@ final class SimulatedWorkers {
             @Override
             public State turn(State state, Turn turn) throws InterruptedException {
                 time.requireRunning();
+                if (instance.isAlive && SimulatedCustomers.has(turn.name())) {
+                    return world.customers.take(instance, state, null, turn);
+                }
                 if (instance.isAlive && SimulatedTransactions.has(turn.name())) {
                     return world.transactions.turn(instance, state, turn);
                 }
@@ -203,6 +206,9 @@ final class SimulatedWorkers {
             @Override
             public State receive(State state, Payload payload, Turn turn) throws InterruptedException {
                 time.requireRunning();
+                if (SimulatedCustomers.has(turn.name())) {
+                    return instance.isAlive ? world.customers.take(instance, state, payload, turn) : state;
+                }
                 SimulatedMessage message = world.senders.all.get(payload.number());
                 return instance.isAlive ? world.receivers.take(instance, state, message, turn) : state;
             }
@@ -223,8 +229,21 @@ final class SimulatedWorkers {
                 : kind.withMessages(MESSAGES).pipelined(world.isPipelined);
     }
 
+    /** Ends some attempts by a snooze, right after they have begun. */
+    boolean snoozes(SimulatedInstance instance, Turn turn) {
+        boolean snoozes = world.erasesAndSnoozes && !world.haveFaultsEnded && world.random.nextInt(6) == 0;
+        if (snoozes) {
+            turn.snooze(Duration.ofMillis(world.random.nextInt(500)));
+            world.turns.ended(instance, turn, false);
+        }
+        return snoozes;
+    }
+
     private State take(SimulatedInstance instance, State state, Turn turn) throws InterruptedException {
         world.turns.began(instance, turn, origin(state), null);
+        if (state.role() != Role.KILLER && snoozes(instance, turn)) {
+            return state;
+        }
         boolean misbehaves = !world.haveFaultsEnded && world.random.nextBoolean();
         switch (state.role()) {
             case SLOW -> time.sleepInterruptibly(world.random.nextInt(2_500));

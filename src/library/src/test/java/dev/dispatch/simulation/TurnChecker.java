@@ -77,7 +77,8 @@ final class TurnChecker {
                 followed.replace(worker.name(), worker);
                 if (worker.name().equals(old.name())
                         && !worker.state().equals(old.state())
-                        && !SimulatedTransactions.has(old.name())) {
+                        && !SimulatedTransactions.has(old.name())
+                        && !SimulatedCustomers.has(old.name())) {
                     world.log("%s has %s", owner, worker);
                     if (worker.enlistedAt() == old.enlistedAt() || !SimulatedReceivers.has(old.name())) {
                         checkCommit(old, worker);

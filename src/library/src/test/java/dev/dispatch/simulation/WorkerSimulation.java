@@ -56,6 +56,9 @@ final class WorkerSimulation {
     /** Whether the kind is {@code @Pipelined}, as it is for each even seed. */
     final boolean isPipelined;
 
+    /** True for two of three seeds with random faults. The other scripts are timed for a load without these. */
+    final boolean erasesAndSnoozes;
+
     final Set<Integer> keys = new TreeSet<>();
 
     /** Those that have not ended. */
@@ -70,6 +73,7 @@ final class WorkerSimulation {
     final SimulatedTransactions transactions = new SimulatedTransactions(this);
     final SimulatedReceivers receivers = new SimulatedReceivers(this);
     final SimulatedSenders senders = new SimulatedSenders(this);
+    final SimulatedCustomers customers = new SimulatedCustomers(this);
     final Journals journals = new Journals(this);
     final MessageBugs messageBugs = new MessageBugs(this);
     final FaultInjector faults = new FaultInjector(this);
@@ -109,6 +113,7 @@ final class WorkerSimulation {
         this.scenario = script == null ? Scenario.of(random) : script.scenario(random);
         this.bug = bug;
         this.isPipelined = seed % 2 == 0;
+        this.erasesAndSnoozes = script == null ? Math.floorMod(seed, 3) != 2 : script == FaultScript.ERASURES;
         this.trace = trace;
         IntStream.range(0, scenario.rosters()).forEach(keys::add);
     }
@@ -162,6 +167,13 @@ final class WorkerSimulation {
             repeat(() -> random.nextInt(4_000), () -> {
                 if (!hasRecovered) {
                     transactions.begin();
+                }
+            });
+        }
+        if (erasesAndSnoozes) {
+            repeat(() -> random.nextInt(callMillis), () -> {
+                if (!isQuiet) {
+                    customers.begin();
                 }
             });
         }
@@ -236,6 +248,7 @@ final class WorkerSimulation {
             new CallChecker(this, role).check(calls(role), last);
             turns.checkEnd(role.name(), last);
         }
+        customers.checkEnd();
         if (scenario.hasStore() && random.nextInt(3) == 0) {
             stopAll();
         }

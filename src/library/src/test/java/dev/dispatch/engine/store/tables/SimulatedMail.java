@@ -70,6 +70,15 @@ public final class SimulatedMail {
                 .toList();
     }
 
+    public Stream<UsedKey> keys() {
+        return keys.values().stream();
+    }
+
+    /** Returns whether the worker had any. */
+    public boolean deleteKeys(String name) {
+        return keys.values().removeIf(key -> key.name().equals(name));
+    }
+
     public boolean hasKey(String name, String key, long now) {
         UsedKey used = keys.get(UsedKey.identity(name, key));
         return used != null && used.expiresAt() > now;

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store.tables;
 
+import dev.dispatch.engine.model.mailbox.Erasure;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
@@ -89,6 +90,10 @@ public final class SimulatedRows {
             return new FencedTable.StaleMark();
         }
         checkpoints.forEach((roster, checkpoint) -> {
+            for (Erasure erasure : checkpoint.mail().erasures()) {
+                workers.remove(erasure.name());
+                outbox.values().removeIf(row -> row.name().equals(erasure.name()));
+            }
             if (checkpoint.isFull()) {
                 workersOf(roster).stream().filter(WorkerSnapshot::isAlive).forEach(worker -> put(roster, worker, now));
             }
