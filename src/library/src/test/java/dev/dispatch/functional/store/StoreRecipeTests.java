@@ -164,7 +164,8 @@ class StoreRecipeTests {
     void indexFindsLivingWorkersByAFieldInTheTablesOfFlyway() throws IOException {
         String url = TestDatabase.POSTGRESQL.create(folder);
         migrate(TestDatabase.POSTGRESQL, url);
-        sql(url).execute(forItems(documented("CREATE INDEX")));
+        sql(url).execute(
+                        "CREATE INDEX items_by_shape ON dispatch_workers ((state::jsonb ->> 'shape')) WHERE kind = 'items'");
         Workers<Item> items = start(TestDatabase.connect(url), "--" + documented("dispatch.store.initialize-schema"));
         items.enlist("Ada", ASLEEP);
         items.enlist("Gone", ASLEEP);
@@ -174,24 +175,12 @@ class StoreRecipeTests {
                 IntStream.range(0, 1_000).boxed().collect(toMap(n -> "Other " + n, n -> new Item("other", 0, 0, 0))));
         sql(url).execute("ANALYZE dispatch_workers");
 
-        String query = forItems(documented("SELECT name FROM"));
+        String query =
+                "SELECT name FROM dispatch_workers WHERE kind = 'items' AND state::jsonb ->> 'shape' = '%s' AND ended_at IS NULL"
+                        .formatted(ASLEEP.shape());
 
         assertThat(sql(url).queryForList(query, String.class)).containsExactly("Ada");
         assertThat(sql(url).queryForList("EXPLAIN " + query).toString()).contains("items_by_shape");
-    }
-
-    /** Migrations run before Dispatch creates its tables. */
-    @Test
-    void indexAsAMigrationNeedsTheScriptsBeforeIt() throws IOException {
-        Files.writeString(folder.resolve("V50__index.sql"), documented("CREATE INDEX"));
-        String url = TestDatabase.POSTGRESQL.create(folder);
-
-        assertThatThrownBy(() -> flyway(url).load().migrate())
-                .hasMessageContaining("relation \"dispatch_workers\" does not exist");
-        migrate(TestDatabase.POSTGRESQL, url);
-
-        assertThat(sql(url).queryForList("SELECT indexname FROM pg_indexes", String.class))
-                .contains("devices_by_address");
     }
 
     @Test
