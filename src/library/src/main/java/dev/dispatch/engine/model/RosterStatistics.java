@@ -60,6 +60,12 @@ final class RosterStatistics {
         }
     }
 
+    /** Drops the ended workers of a name, for an erasure. */
+    void forgetEnds(String name) {
+        recentlyEnded.removeIf(ended -> ended.name().equals(name));
+        endedBytes = recentlyEnded.stream().mapToLong(RosterBytes::ofEnded).sum();
+    }
+
     /** The oldest comes first. */
     List<WorkerSnapshot> recentlyEnded() {
         return List.copyOf(recentlyEnded);
