@@ -38,6 +38,10 @@ import tools.jackson.databind.JsonNode;
  *       too.
  * </ul>
  *
+ * <p>{@code /retry} takes only failing workers, so its body needs that status or a cause. It ends the backoff of what
+ * has failed, and resumes the workers that Dispatch itself has paused. Like {@code /run}, it skips other paused
+ * workers.
+ *
  * <p>With {@code ?atMost=12}, an action answers 409 and changes nothing if the body selects more than 12 workers. If
  * you copy {@code until} from a list into {@code ?until=}, an action spares the workers that have enlisted since.
  */
@@ -46,7 +50,7 @@ record ActionsController(KindLookup kinds) {
     private static final Set<String> CRITERIA = Set.of("search", "status", "cause", "state");
     private static final int UNLIMITED = Integer.MAX_VALUE;
     private static final Map<String, String> PAST_TENSE =
-            Map.of("run", "ran", "pause", "paused", "resume", "resumed", "terminate", "terminated");
+            Map.of("run", "ran", "retry", "retried", "pause", "paused", "resume", "resumed", "terminate", "terminated");
 
     /** An edit is retried, because a failed attempt of a turn can change the worker between the read and the write. */
     private static final int EDIT_ATTEMPTS = 3;
@@ -91,11 +95,16 @@ record ActionsController(KindLookup kinds) {
     private static Outcome apply(
             ServerRequest request, KindClient<?> kind, String action, WorkerSelection asked, int atMost) {
         WorkerSearch.Filter filter = asked.filter();
+        Assert.isTrue(
+                !action.equals("retry")
+                        || (filter != null && filter.condition() == WorkerSearch.Filter.Condition.FAILING),
+                "Only failing workers can be retried; set the status failing, or a cause");
         boolean needsNames = atMost != UNLIMITED || (filter != null && filter.readsStates());
         WorkerSelection selection = needsNames ? presentMatches(kind, asked, atMost) : asked;
         // Counted first, because the turns change which workers match
-        int paused =
-                action.equals("run") ? kind.rosters().count(paused(selection)).workers() : 0;
+        int paused = action.equals("run") || action.equals("retry")
+                ? kind.rosters().count(paused(selection)).workers()
+                : 0;
         int selected = paused == 0 ? 0 : kind.rosters().count(selection).workers();
         int changed = change(request, kind, action, selection, AuditLog.describe(asked));
         return new Outcome(changed, Math.max(0, Math.min(paused, selected - changed)));

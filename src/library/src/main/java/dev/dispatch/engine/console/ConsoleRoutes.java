@@ -112,7 +112,7 @@ public record ConsoleRoutes(
                 // ?name= is for names that cannot be path segments, such as .. or a/b
                 .GET(kind + "/", workers::find)
                 .DELETE(kind + "/", actions::terminate)
-                .POST(kind + "/{action:run|pause|resume|terminate}", actions::applyAction)
+                .POST(kind + "/{action:run|retry|pause|resume|terminate}", actions::applyAction)
                 .POST(kind + "/edit", actions::edit)
                 .route(path(root + "/api/**"), Http::noRoute)
                 .filter(this::guard)

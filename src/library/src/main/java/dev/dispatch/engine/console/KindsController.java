@@ -21,6 +21,7 @@ record KindsController(KindLookup kinds) {
     /**
      * A kind with its counts.
      *
+     * @param failing the workers whose turn or first message has failed in its last attempt
      * @param overdue 0 while the kind is paused
      * @param missingAt the instances that own a share of the workers, but lack the Worker bean
      * @param stranded the number of workers at these instances

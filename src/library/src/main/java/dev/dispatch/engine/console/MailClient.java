@@ -4,6 +4,7 @@ import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
+import dev.dispatch.engine.console.MailQueries.Head;
 import dev.dispatch.engine.console.MailQueries.Latest;
 import dev.dispatch.engine.console.MailQueries.Recipient;
 import dev.dispatch.engine.console.MailQueries.Recipients;
@@ -108,10 +109,10 @@ record MailClient(
     }
 
     /** Leaves out the workers without messages. */
-    Map<String, Integer> mailboxSizes(List<String> names) {
-        return recipients(MessageSelection.waiting(names)).values().stream()
+    Map<String, Head> heads(List<String> names) {
+        return query(MessageSelection.waiting(names), new MailQueries.FindHeads(names)).values().stream()
                 .flatMap(part -> part.all().stream())
-                .collect(Collectors.toMap(Recipient::name, Recipient::messages));
+                .collect(Collectors.toMap(head -> head.first().name(), head -> head));
     }
 
     /**

@@ -42,6 +42,24 @@ final class MailQueries {
         }
     }
 
+    /** The size of a mailbox, and its first message without the body. */
+    record Head(int messages, Envelope first) {}
+
+    record Heads(List<Head> all) {}
+
+    /** Leaves out the names without messages. */
+    record FindHeads(List<String> names) implements RosterQuery<Heads> {
+        @Override
+        public Heads run(WorkerRoster roster) {
+            return new Heads(names.stream()
+                    .map(mailOf(roster)::mailbox)
+                    .filter(mailbox -> !mailbox.isEmpty())
+                    .map(mailbox ->
+                            new Head(mailbox.size(), mailbox.iterator().next().withBody(new byte[0])))
+                    .toList());
+        }
+    }
+
     /** The place of a dead letter in a list. */
     record SortKey(long deadSince, long position, UUID id) {
         static final Comparator<SortKey> LATEST_FIRST = Comparator.comparingLong(SortKey::deadSince)

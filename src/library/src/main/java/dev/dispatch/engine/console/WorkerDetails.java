@@ -2,6 +2,7 @@ package dev.dispatch.engine.console;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.schedule.Timing;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param unreadable why the application cannot read or schedule the state
  * @param stateText the state as a string, in which no parser rounds a number
  * @param revision changes with the state
- * @param stackTrace of the last failure; null if none is kept
+ * @param stackTrace of the last failure; null if none is kept, as for a message
  * @param attempts the latest first
  */
 record WorkerDetails(
@@ -34,25 +35,37 @@ record WorkerDetails(
         String revision,
         @Nullable String stackTrace,
         List<Attempt> attempts) {
-    /** One line of the {@link History} of a worker. */
+    /**
+     * One line of the {@link History} of a worker.
+     *
+     * @param dueAt the same in each attempt of a turn; null for a message
+     * @param host that of the instance, or else its name if it has left
+     * @param skipped whether a recurring job has dropped its run after this failure
+     */
     record Attempt(
             Instant at,
+            @Nullable Instant dueAt,
             int durationMillis,
+            String instance,
             String host,
             String outcome,
             boolean rejected,
+            boolean skipped,
             int count,
             @Nullable String message,
             @Nullable String traceId,
             @Nullable String traceUrl) {
-        static Attempt of(History line, @Nullable String traceUrl) {
+        static Attempt of(History line, Instances instances, @Nullable String traceUrl) {
             String trace = line.trace();
             return new Attempt(
                     Instant.ofEpochMilli(line.at()),
+                    line.dueAt() == History.NO_DUE_TIME ? null : Instant.ofEpochMilli(line.dueAt()),
                     line.tookMillis(),
-                    line.host(),
-                    Http.text(line.outcome()),
+                    line.instance(),
+                    instances.hostOf(line.instance()),
+                    Http.text(line.outcome().isFailure() ? History.Outcome.FAILED : line.outcome()),
                     line.isRejection(),
+                    line.outcome() == History.Outcome.SKIPPED,
                     line.count(),
                     line.message(),
                     trace,
@@ -64,8 +77,14 @@ record WorkerDetails(
     }
 
     static WorkerDetails of(
-            WorkerResource summary, WorkerSnapshot worker, KindClient<?> kind, @Nullable String traceUrl) {
+            WorkerResource summary,
+            WorkerSnapshot worker,
+            KindClient<?> kind,
+            Instances instances,
+            @Nullable String traceUrl) {
         WorkerEntry entry = WorkerEntry.of(worker);
+        boolean isOfMessage =
+                summary.lastFailure() != null && summary.lastFailure().ofMessage();
         Timing schedule = null;
         String unreadable = null;
         try {
@@ -82,9 +101,11 @@ record WorkerDetails(
                 unreadable,
                 new String(entry.state(), StandardCharsets.UTF_8),
                 revision(worker),
-                entry.failure() == null ? null : kind.stackTrace(entry.failure().cause()),
+                entry.failure() == null || isOfMessage
+                        ? null
+                        : kind.stackTrace(entry.failure().cause()),
                 History.lines(entry.history())
-                        .map(line -> Attempt.of(line, traceUrl))
+                        .map(line -> Attempt.of(line, instances, traceUrl))
                         .toList());
     }
 

@@ -3,6 +3,7 @@ package dev.dispatch.engine.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonRawValue;
+import dev.dispatch.engine.model.PresentFailure;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.WorkerEntry;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A worker.
  *
- * @param failures the failed attempts of the present turn
- * @param lastFailure outlasts a success
+ * @param failures the failed attempts of the present turn or, if there are none, of the first message
+ * @param lastFailure that of a turn outlasts a success
  * @param gaveUp whether the worker is paused because its turn has used up its attempts
  * @param messages how many are in the mailbox
  * @param receiving the type of the message that the running attempt handles; else null
@@ -41,7 +42,15 @@ record WorkerResource(
         @Nullable Job job) {
     record Outcome(boolean succeeded, long durationMillis) {}
 
-    record Failure(Instant at, String message, String cause) {}
+    record Failure(Instant at, String message, String cause, boolean ofMessage) {
+        Failure(WorkerEntry.Failure last) {
+            this(
+                    Instant.ofEpochMilli(last.at()),
+                    last.message(),
+                    KindLookup.id(last.cause()),
+                    PresentFailure.isOfMessage(last));
+        }
+    }
 
     /**
      * The end of a worker.
@@ -64,12 +73,16 @@ record WorkerResource(
     }
 
     static WorkerResource ofEnded(WorkerSnapshot worker) {
-        return of(worker, null, null, 0, null);
+        return of(worker, null, null, null, null);
     }
 
     static WorkerResource of(
-            WorkerSnapshot worker, @Nullable String instance, @Nullable String host, int messages, @Nullable Job job) {
-        WorkerEntry entry = WorkerEntry.of(worker);
+            WorkerSnapshot worker,
+            @Nullable String instance,
+            @Nullable String host,
+            MailQueries.@Nullable Head mailbox,
+            @Nullable Job job) {
+        WorkerEntry entry = WorkerEntry.of(mailbox == null ? worker : PresentFailure.shownIn(worker, mailbox.first()));
         WorkerEntry.Attempt attempt = worker.isAlive() ? entry.attempt() : null;
         WorkerEntry.Failure failure = entry.failure();
         long next = worker.isAlive() ? worker.nextTurnAt() : WorkerSnapshot.NEVER;
@@ -87,17 +100,14 @@ record WorkerResource(
                 entry.paused(),
                 entry.failedAttempts(),
                 hasOutcome ? lastOutcome(entry) : null,
-                failure == null
-                        ? null
-                        : new Failure(
-                                Instant.ofEpochMilli(failure.at()), failure.message(), KindLookup.id(failure.cause())),
+                failure == null ? null : new Failure(failure),
                 host,
                 worker.turns(),
                 worker.isAlive()
                         ? null
                         : new End(Instant.ofEpochMilli(worker.endedAt()), how, isFinishedByHandler(entry.history())),
                 worker.isAlive() && entry.hasGivenUp(),
-                messages,
+                mailbox == null ? 0 : mailbox.messages(),
                 attempt == null || attempt.message() == null
                         ? null
                         : attempt.message().message().type(),
@@ -137,7 +147,7 @@ record WorkerResource(
 
     /** Leaves out the messages that have failed after the last failed turn. */
     private static boolean isFailedTurn(History line, WorkerEntry entry) {
-        return line.outcome() == History.Outcome.FAILED
+        return line.outcome().isFailure()
                 && entry.failure() != null
                 && line.at() <= entry.failure().at();
     }

@@ -41,7 +41,7 @@ record WorkersController(
                 Http.parameters(request, "page", "search", "size", "sort", "status", "cause", "state");
         String state = parameters.getOrDefault("state", "");
         PageRequest page = PageRequest.of(parameters, WorkerEntry.SORT_KEYS, "Workers");
-        Instant until = Instant.ofEpochMilli(System.currentTimeMillis());
+        Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
         if ("ended".equals(parameters.get("status"))) {
             Assert.isTrue(
                     !parameters.containsKey("sort") && !parameters.containsKey("cause"),
@@ -49,14 +49,20 @@ record WorkersController(
             Assert.isTrue(state.isEmpty(), "Only living workers can be searched by state");
             Slice ended = new EndedWorkers(kind, store.get()).page(page);
             return json(
-                    page, ended.workers().stream().map(WorkerResource::ofEnded).toList(), ended.matching(), until);
+                    page, ended.workers().stream().map(WorkerResource::ofEnded).toList(), ended.matching(), now);
         }
         SnapshotPage living =
                 kind.page(page, KindLookup.filter(parameters.get("status"), parameters.get("cause"), state));
-        return json(page, resources(kind, living.content()), living.totalElements(), until);
+        return json(page, resources(kind, living.content()), living.totalElements(), now);
     }
 
-    private static ServerResponse json(PageRequest page, List<WorkerResource> workers, long total, Instant until) {
+    private static ServerResponse json(PageRequest page, List<WorkerResource> workers, long total, Instant now) {
+        // A listed worker may have enlisted during the query, or by a clock that is ahead
+        Instant until = workers.stream()
+                .map(WorkerResource::enlistedAt)
+                .filter(now::isBefore)
+                .max(Instant::compareTo)
+                .orElse(now);
         return Http.json(new PageResource(workers, PageMetadata.of(page, total), until));
     }
 
@@ -76,18 +82,18 @@ record WorkersController(
         WorkerResource summary = worker.isAlive()
                 ? resources(kind, List.of(kind.rosters().locate(worker))).get(0)
                 : WorkerResource.ofEnded(worker);
-        return Http.json(WorkerDetails.of(summary, worker, kind, traceUrl));
+        return Http.json(WorkerDetails.of(summary, worker, kind, instances.get(), traceUrl));
     }
 
     private List<WorkerResource> resources(KindClient<?> kind, List<LocatedWorker> workers) {
         List<String> names = workers.stream().map(each -> each.worker().name()).toList();
-        Map<String, Integer> messages = new MailClient(kind).mailboxSizes(names);
+        Map<String, MailQueries.Head> mailboxes = new MailClient(kind).heads(names);
         return workers.stream()
                 .map(each -> WorkerResource.of(
                         each.worker(),
                         each.instance(),
                         instances.get().hostOf(each.instance()),
-                        messages.getOrDefault(each.worker().name(), 0),
+                        mailboxes.get(each.worker().name()),
                         kind.kind().isRecurring() ? WorkerResource.Job.of(kind.kind(), each.worker()) : null))
                 .toList();
     }

@@ -33,7 +33,6 @@ public class Instances {
 
     private final Cluster cluster;
     private final LocalInstance self;
-    private final String host;
     private final Gate gate;
     private final InstanceControl control;
     private final MemberHistory history = new MemberHistory();
@@ -58,7 +57,6 @@ public class Instances {
             Supplier<PermitSource> permits) {
         this.cluster = hazelcast.getCluster();
         this.self = self;
-        this.host = HostName.of(cluster.getLocalMember());
         int minimum = properties.cluster().minimumInstances();
         this.clock = clusterClock;
 
@@ -172,12 +170,7 @@ public class Instances {
         return status(id).map(Instance::name);
     }
 
-    /** The host name of this instance, with its port unless that is the default. */
-    public String host() {
-        return host;
-    }
-
-    /** The {@linkplain #host host} of the instance with this name. Returns the name itself if no member has it. */
+    /** The {@link HostName} of the instance with this name. Returns the name itself if no member has it. */
     public String hostOf(String name) {
         return cluster.getMembers().stream()
                 .filter(member -> nameOf(member.getUuid()).filter(name::equals).isPresent())

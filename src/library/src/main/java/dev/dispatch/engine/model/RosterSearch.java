@@ -26,6 +26,10 @@ final class RosterSearch {
     private final EntryColumns workers;
     private final WorkerSearch query;
     private final IntToLongFunction ranks;
+
+    /** 1 in an order by failures, -1 in an order by health, and else 0. Both orders also count failed messages. */
+    private final int failureSign;
+
     private final @Nullable Found after;
     private final Comparator<Found> order = this::compare;
     private int matching;
@@ -34,7 +38,14 @@ final class RosterSearch {
     RosterSearch(EntryColumns workers, WorkerSearch query) {
         this.workers = workers;
         this.query = query;
-        this.ranks = workers.ranks(query.order());
+        this.failureSign = switch (query.order().field()) {
+            case "failures" -> 1;
+            case "health" -> -1;
+            default -> 0;
+        };
+        this.ranks = failureSign == 0
+                ? workers.ranks(query.order())
+                : slot -> (long) failureSign * PresentFailure.attempts(workers, slot);
         WorkerSnapshot last = query.after();
         this.after = last == null
                 ? null
@@ -72,9 +83,13 @@ final class RosterSearch {
 
     private Slice slice(Stream<Found> found) {
         return new Slice(
-                matching,
-                skipped,
-                found.map(each -> workers.asStored(each.slot())).toList());
+                matching, skipped, found.map(each -> snapshot(each.slot())).toList());
+    }
+
+    /** The pager ranks the workers of all rosters by their snapshots, so a snapshot must have what decides its rank. */
+    private WorkerSnapshot snapshot(int slot) {
+        WorkerSnapshot worker = workers.asStored(slot);
+        return failureSign == 0 ? worker : PresentFailure.shownIn(worker, workers.firstMessage(slot));
     }
 
     private IntStream selected(int interval) {

@@ -6,6 +6,7 @@ import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.history.RosterOverview;
 import dev.dispatch.engine.model.mailbox.MailCount;
 import dev.dispatch.engine.model.memory.EntryCounts;
+import dev.dispatch.engine.model.roster.NameIndex;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.RosterCount;
@@ -84,9 +85,8 @@ final class RosterStatistics {
         List<FailureGroup> failing = new ArrayList<>();
         int overdue = 0;
         for (int slot = 0; slot < workers.size(); slot++) {
-            WorkerEntry entry = workers.entryIfUnpacked(slot);
-            if (entry != null && entry.failure() != null && entry.isFailing()) {
-                Failure last = entry.failure();
+            Failure last = PresentFailure.of(workers, slot);
+            if (last != null) {
                 failing.add(
                         new FailureGroup(last.cause(), 1, workers.name[slot], last.message(), last.since(), last.at()));
             }
@@ -106,7 +106,10 @@ final class RosterStatistics {
                 withWaitingTurns.rows());
     }
 
-    /** Counts the workers and estimates the heap, which includes {@code otherBytes}. Takes constant time. */
+    /**
+     * Counts the workers and estimates the heap, which includes {@code otherBytes}. Visits only the workers whose
+     * messages fail.
+     */
     RosterCount count(MailCount mail, long otherBytes) {
         EntryCounts counts = workers.counts();
         long bytes = otherBytes
@@ -118,11 +121,20 @@ final class RosterStatistics {
                 + (long) History.LINE_BYTES * workers.earlierLines();
         return new RosterCount(
                 workers.size(),
-                counts.failing(),
+                counts.failing() + failingOnlyByMessage(),
                 counts.paused(),
                 counts.gaveUp() + counts.pausedByCrashes(),
                 mail,
                 bytes);
+    }
+
+    private int failingOnlyByMessage() {
+        return (int) workers.mailboxes.namesWithFailures().stream()
+                .mapToInt(workers::find)
+                .filter(slot -> slot != NameIndex.ABSENT && PresentFailure.attempts(workers, slot) > 0)
+                .mapToObj(workers::entryIfUnpacked)
+                .filter(entry -> entry == null || !entry.isFailing())
+                .count();
     }
 
     /** Adds up the padding of the states that {@link #count} includes. */

@@ -95,7 +95,7 @@ class InstancesApiTests {
         assertThat(Instant.parse(get().at("/instances/1/startedAt").stringValue()))
                 .isBetween(start, Instant.now());
         Instances own = EngineInternals.instances(first);
-        assertThat(own.hostOf(other.self().name())).isEqualTo(other.host()).isEqualTo(host);
+        assertThat(own.hostOf(other.self().name())).isEqualTo(host);
         assertThat(own.hostOf("Atlantis")).isEqualTo("Atlantis");
     }
 
@@ -133,7 +133,25 @@ class InstancesApiTests {
         assertThat(mvc.post().uri(instance + "/resume").principal(() -> "bob")).hasStatus(202);
 
         assertThat(output)
-                .contains("ada (127.0.0.1) drained " + other.host(), "bob (127.0.0.1) resumed " + other.host());
+                .contains(
+                        "ada (127.0.0.1) drained " + other.self().name(),
+                        "bob (127.0.0.1) resumed " + other.self().name());
+    }
+
+    @Test
+    void attemptNamesItsInstanceAsTheListsDo() {
+        Workers<DeviceApplication.Device> devices = workers(first, "devices");
+        devices.enlist("Ada", new DeviceApplication.Device("10.0.0.1", 0));
+        try {
+            await().untilAsserted(() -> {
+                devices.run("Ada"); // the worker may have moved since its last turn
+                JsonNode worker = get("/dispatch/api/workers/devices/Ada");
+                assertThat(worker.at("/attempts/0/instance")).isEqualTo(worker.get("instance"));
+                assertThat(worker.at("/attempts/0/host")).isEqualTo(worker.get("host"));
+            });
+        } finally {
+            devices.terminate("Ada");
+        }
     }
 
     @Test
@@ -145,7 +163,7 @@ class InstancesApiTests {
         await().untilAsserted(() -> assertThat(
                         get("/dispatch/api/workers/devices?sort=instance").findValuesAsString("instance"))
                 .hasSize(20)
-                .containsOnly("Gotham", other.host())
+                .containsOnly("Gotham", other.self().name())
                 .isSorted());
     }
 

@@ -12,6 +12,7 @@ import dev.dispatch.fixtures.Wallets.Deposit;
 import dev.dispatch.fixtures.Wallets.Wallet;
 import dev.dispatch.testing.PrometheusQueries;
 import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.WorkerQuery;
 import dev.dispatch.worker.Workers;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.net.URI;
@@ -225,10 +226,76 @@ class MessagesApiTests {
     }
 
     @Test
+    void workerWhoseMessageFailsIsFailingWithACause() {
+        wallets.enlist("Ada", Wallet.EMPTY);
+        send("Yan", "flaky");
+        send("Zed", "flaky");
+        awaitStatuses("Yan", "retrying");
+        awaitStatuses("Zed", "retrying");
+
+        assertThat(call("kinds/wallets")).bodyJson().isLenientlyEqualTo("""
+                {"causes": [{"workers": 2, "message": "Deposit: IllegalStateException: The bank is busy"}]}""");
+        String cause = get("kinds/wallets").at("/causes/0/cause").stringValue();
+        assertThat(call("workers/wallets/Zed")).bodyJson().isLenientlyEqualTo("""
+                {"failures": 1, "lastOutcome": {"succeeded": false}, "lastFailure": {"cause": "%s", "ofMessage": true}}""".formatted(cause));
+        assertThat(values("workers/wallets?cause=" + cause, "name")).containsExactly("Yan", "Zed");
+        assertThat(values("workers/wallets?sort=health", "name")).containsExactly("Yan", "Zed", "Ada");
+        assertThat(values("workers/wallets?sort=failures&size=2", "name")).containsExactly("Ada", "Yan");
+        assertThat(wallets.count(WorkerQuery.all().status(WorkerQuery.Condition.FAILING)))
+                .isEqualTo(2);
+        await().until(() -> meters.scrape().contains("dispatch_workers_failing{kind=\"wallets\"} 2.0"));
+
+        assertChanges(MAILBOX + "/discard", Map.of("name", "Zed", "all", true), 1, 0);
+        assertThat(values("workers/wallets?status=failing", "name")).containsExactly("Yan");
+        assertThat(get("workers/wallets/Zed").get("lastFailure").isNull()).isTrue();
+    }
+
+    @Test
+    void retryRepeatsWhatHasFailedUnlessSomebodyHasPausedTheWorker() {
+        send("Ada", "flaky");
+        send("Bob", "flaky");
+        awaitStatuses("Ada", "retrying");
+        awaitStatuses("Bob", "retrying");
+        wallets.pause("Bob");
+        bank.isOpen = false;
+        wallets.enlist("Cid", Wallet.RENEWING);
+        await().until(() -> wallets.find("Cid").orElseThrow().gaveUp());
+        bank.isOpen = true;
+
+        assertThat(post("workers/wallets/retry", Map.of("all", true))).hasStatus(400);
+        assertThat(post("workers/wallets/retry", Map.of("status", "failing")))
+                .hasBodyTextEqualTo("{\"workers\":2,\"skippedPaused\":1}");
+
+        await().until(() -> values(DEAD, "name"), List.of("Ada")::equals);
+        await().until(() -> get("workers/wallets/Cid").get("turns").intValue() == 1);
+        assertThat(get("workers/wallets/Ada").get("turns").intValue()).isZero();
+        assertThat(values("workers/wallets?status=failing", "name")).containsExactly("Bob");
+    }
+
+    @Test
+    void attemptsOfOneTurnHaveItsDueTime() {
+        bank.isOpen = false;
+        wallets.enlist("Ada", Wallet.RENEWING);
+        await().until(() -> wallets.find("Ada").orElseThrow().gaveUp());
+        bank.isOpen = true;
+        wallets.resume("Ada");
+        await().until(() -> values("workers/wallets/Ada", "outcome"), List.of("completed", "failed", "failed")::equals);
+        wallets.call("Ada", new Deposit("due", 1));
+
+        JsonNode worker = get("workers/wallets/Ada");
+
+        String dueAt = worker.at("/attempts/3/dueAt").asString("missing");
+        assertThat(worker.findValues("dueAt"))
+                .map(each -> each.stringValue("none"))
+                .containsExactly("none", dueAt, dueAt, dueAt);
+    }
+
+    @Test
     void jobThatGaveUpHasNotSucceeded() {
         await().untilAsserted(() -> {
             assertThat(call("workers/recurring/audit")).bodyJson().isLenientlyEqualTo("""
-                    {"failures": 0, "lastOutcome": {"succeeded": false}, "job": {"timeoutMillis": 300000}}""");
+                    {"failures": 0, "lastOutcome": {"succeeded": false}, "job": {"timeoutMillis": 300000},
+                     "attempts": [{"outcome": "failed", "skipped": true}]}""");
             assertThat(meters.scrape()).contains("dispatch_recurring_skipped_total{kind=\"recurring\"} 1.0");
         });
     }

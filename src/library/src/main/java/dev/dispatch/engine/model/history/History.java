@@ -11,27 +11,32 @@ import org.jspecify.annotations.Nullable;
  * Equal texts are shared between all workers.
  *
  * @param at when the attempt began, in epoch milliseconds
+ * @param dueAt when its turn was due, which is the same in each attempt of that turn. {@link #NO_DUE_TIME} for a
+ *     message, and in a line of an earlier version
  * @param count how many attempts in a row this line stands for; the other components describe the last of them
- * @param host where the attempt ran
+ * @param instance the name of the instance that ran the attempt. Earlier versions have stored its host
  * @param message the beginning of the failure's message, or the type of the message that was handled or dropped; else
  *     null
  * @param trace the id of the attempt's trace; null if none is kept
  */
 public record History(
         long at,
+        long dueAt,
         int tookMillis,
         Outcome outcome,
         int count,
-        String host,
+        String instance,
         @Nullable String message,
         @Nullable String trace,
         @Nullable History earlier) {
     /** The heap for a line without its texts. */
-    public static final int LINE_BYTES = 48;
+    public static final int LINE_BYTES = 56;
+
+    public static final long NO_DUE_TIME = Long.MIN_VALUE;
 
     private static final int MAX_LINES = 10;
     private static final int MAX_MESSAGE = 200;
-    private static final int FIELDS = 7;
+    private static final int FIELDS = 8;
 
     /** Successful turns that are less than this time apart share one line. */
     private static final long FREQUENT_MILLIS = 50_000;
@@ -51,7 +56,13 @@ public record History(
         /** Has handled a message. */
         RECEIVED,
         /** Has dropped a message, because its idempotency key was used. */
-        DUPLICATE
+        DUPLICATE,
+        /** Has failed, and the recurring job has then dropped its run. */
+        SKIPPED;
+
+        public boolean isFailure() {
+            return this == FAILED || this == SKIPPED;
+        }
     }
 
     /** The level of detail that a roster can afford for each history. */
@@ -64,10 +75,29 @@ public record History(
         MINIMAL
     }
 
-    /** A line for one attempt. */
+    /** A line for one attempt, without a due time. */
     public static History of(
-            long at, int tookMillis, Outcome outcome, String host, @Nullable String message, @Nullable String trace) {
-        return new History(at, tookMillis, outcome, 1, host, message == null ? null : shorten(message), trace, null);
+            long at,
+            int tookMillis,
+            Outcome outcome,
+            String instance,
+            @Nullable String message,
+            @Nullable String trace) {
+        return new History(
+                at,
+                NO_DUE_TIME,
+                tookMillis,
+                outcome,
+                1,
+                instance,
+                message == null ? null : shorten(message),
+                trace,
+                null);
+    }
+
+    /** This history with a due time in its latest line. */
+    public History withDueAt(long time) {
+        return with(at, time, tookMillis, count);
     }
 
     private static String shorten(String message) {
@@ -79,7 +109,7 @@ public record History(
      * Returns a history with this line as its latest. Older lines are combined or dropped to fit the level of detail.
      */
     public History after(@Nullable History before, Detail detail) {
-        boolean isSuccess = outcome != Outcome.FAILED && outcome != Outcome.LOST;
+        boolean isSuccess = !outcome.isFailure() && outcome != Outcome.LOST;
         boolean isRoutine = isSuccess && outcome != Outcome.FINISHED;
         boolean isCounted = before != null
                 && isRoutine
@@ -90,10 +120,11 @@ public record History(
         int lines = detail != Detail.MINIMAL ? MAX_LINES : isRoutine ? 1 : MINIMAL_LINES;
         return new History(
                 at,
+                dueAt,
                 tookMillis,
                 outcome,
                 before != null && isCounted ? Math.max(before.count, before.count + 1) : 1,
-                host,
+                instance,
                 message,
                 isSuccess && detail != Detail.ALL ? null : trace,
                 rest == null ? null : rest.first(lines - 1));
@@ -107,18 +138,18 @@ public record History(
     }
 
     private History before(@Nullable History rest) {
-        return new History(at, tookMillis, outcome, count, host, message, trace, rest);
+        return new History(at, dueAt, tookMillis, outcome, count, instance, message, trace, rest);
     }
 
-    /** This history with another time, duration and count in its latest line. */
-    public History with(long otherAt, int otherMillis, int otherCount) {
-        return new History(otherAt, otherMillis, outcome, otherCount, host, message, trace, earlier);
+    /** This history with other times, and another duration and count in its latest line. */
+    public History with(long otherAt, long otherDueAt, int otherMillis, int otherCount) {
+        return new History(otherAt, otherDueAt, otherMillis, outcome, otherCount, instance, message, trace, earlier);
     }
 
-    /** Whether another history differs only in the time, duration and count of its latest line. */
+    /** Whether another history differs only in the times, duration and count of its latest line. */
     public boolean isLike(History other) {
         return outcome == other.outcome
-                && host.equals(other.host)
+                && instance.equals(other.instance)
                 && Objects.equals(message, other.message)
                 && Objects.equals(trace, other.trace)
                 && Objects.equals(earlier, other.earlier);
@@ -139,14 +170,18 @@ public record History(
         return Stream.iterate(history, Objects::nonNull, History::earlier);
     }
 
-    /** The text that stores and other instances get: the components of each line, separated by tabs. */
+    /**
+     * The text that stores and other instances get: the components of each line, separated by tabs. A due time comes
+     * last, as the milliseconds from that time until the attempt began.
+     */
     public static @Nullable String write(@Nullable History history) {
         if (history == null) {
             return null;
         }
         String line = history.at + "\t" + history.tookMillis + "\t" + history.outcome + "\t" + history.count + "\t"
-                + history.host + "\t" + Objects.toString(history.trace, "") + "\t"
-                + Objects.toString(history.message, "");
+                + history.instance + "\t" + Objects.toString(history.trace, "") + "\t"
+                + Objects.toString(history.message, "")
+                + (history.dueAt == NO_DUE_TIME ? "" : "\t" + (history.at - history.dueAt));
         return history.earlier == null ? line : line + "\n" + write(history.earlier);
     }
 
@@ -173,8 +208,10 @@ public record History(
     }
 
     private static History readLine(String[] fields, @Nullable History earlier) {
+        long at = Long.parseLong(fields[0]);
         return new History(
-                Long.parseLong(fields[0]),
+                at,
+                fields.length < FIELDS ? NO_DUE_TIME : at - Long.parseLong(fields[7]),
                 Integer.parseInt(fields[1]),
                 Outcome.valueOf(fields[2]),
                 Integer.parseInt(fields[3]),

@@ -23,7 +23,7 @@ record AttemptsColumn(
     private static final Pattern HEAD =
             Pattern.compile("(RUN\t(?<addsTurn>true|false)\t(?<retries>\\d{1,9})(?<isDue>\tDUE)?\n)?"
                     + "(CRASHES\t(?<crashes>\\d{1,9})\n)?"
-                    + "(RUNNING\t(?<host>.*)\t(?<dueAt>-?\\d+)\t(?<since>-?\\d+)\t(?<isReceiving>true|false)\n)?");
+                    + "(RUNNING\t(?<instance>.*)\t(?<dueAt>-?\\d+)\t(?<since>-?\\d+)\t(?<isReceiving>true|false)\n)?");
 
     static AttemptsColumn read(@Nullable String text) {
         String lines = Objects.toString(text, "");
@@ -36,10 +36,10 @@ record AttemptsColumn(
                         Boolean.parseBoolean(head.group("addsTurn")),
                         false,
                         Integer.parseInt(head.group("retries")));
-        Attempt running = head.group("host") == null
+        Attempt running = head.group("instance") == null
                 ? null
                 : Attempt.stored(
-                        head.group("host"),
+                        head.group("instance"),
                         Long.parseLong(head.group("dueAt")),
                         Long.parseLong(head.group("since")),
                         Boolean.parseBoolean(head.group("isReceiving")));
@@ -55,7 +55,12 @@ record AttemptsColumn(
                 + (crashes == 0 ? "" : line("CRASHES", crashes))
                 + (running == null
                         ? ""
-                        : line("RUNNING", running.host(), running.dueAt(), running.since(), running.message() != null));
+                        : line(
+                                "RUNNING",
+                                running.instance(),
+                                running.dueAt(),
+                                running.since(),
+                                running.message() != null));
         String lines = History.write(history);
         return head.isEmpty() ? lines : head + Objects.toString(lines, "");
     }

@@ -70,10 +70,17 @@ class HistoryTests {
     void anyMessageSurvivesWritingAndReading() {
         add(2, Outcome.COMPLETED, HOUR, Detail.ALL);
         History failed = History.of(1, 2, Outcome.FAILED, "web-2:5702", "a\tb\nc\0" + "🦸".repeat(200), null)
+                .withDueAt(-40)
                 .after(history, Detail.ALL);
 
         assertThat(failed.message()).startsWith("a b c 🦸").hasSize(200);
         assertThat(History.read(History.write(failed))).isEqualTo(failed);
+    }
+
+    @Test
+    void lineOfAnEarlierVersionHasNoDueTime() {
+        assertThat(History.read("9\t2\tFAILED\t1\tweb\t\tdown"))
+                .isEqualTo(History.of(9, 2, Outcome.FAILED, "web", "down", null));
     }
 
     @ParameterizedTest

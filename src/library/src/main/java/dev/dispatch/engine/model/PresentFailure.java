@@ -1,0 +1,78 @@
+package dev.dispatch.engine.model;
+
+import dev.dispatch.engine.model.history.FailureGroup;
+import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.EntryBuilder;
+import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerEntry.Failure;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells operators whether a worker is failing, and why. A worker is failing if the last attempt of its turn has failed,
+ * or that of the first message in its mailbox. If both have, the turn gives the cause.
+ *
+ * <p>The entry of a worker has only the failure of its turn, because messages have a backoff of their own.
+ */
+public final class PresentFailure {
+    private PresentFailure() {}
+
+    /** How many attempts in a row have failed; 0 if the worker is not failing. Allocates nothing. */
+    static int attempts(EntryColumns workers, int slot) {
+        WorkerEntry entry = workers.entryIfUnpacked(slot);
+        if (entry != null && entry.isFailing()) {
+            return entry.failedAttempts();
+        }
+        Envelope first = workers.firstMessage(slot);
+        return first == null ? 0 : first.attempts();
+    }
+
+    /** Null if the worker is not failing. */
+    static @Nullable Failure of(EntryColumns workers, int slot) {
+        return attempts(workers, slot) == 0
+                ? null
+                : WorkerEntry.of(shownIn(workers.asStored(slot), workers.firstMessage(slot)))
+                        .failure();
+    }
+
+    /** Whether the worker is failing, and is in the {@link FailureGroup} with this cause. The cause 0 is any. */
+    static boolean hasCause(EntryColumns workers, int slot, long cause) {
+        if (cause == 0) {
+            return attempts(workers, slot) > 0;
+        }
+        Failure failure = of(workers, slot);
+        return failure != null && FailureGroup.includes(cause, failure.cause());
+    }
+
+    /** A worker whose failure is that of its first message, if only that message fails. A roster must not keep it. */
+    public static WorkerSnapshot shownIn(WorkerSnapshot worker, @Nullable Envelope first) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        if (entry.isFailing() || first == null || first.attempts() == 0) {
+            return worker;
+        }
+        String prefix = first.message().type() + ": ";
+        long lastAt = History.lines(entry.history())
+                .filter(line -> line.outcome() == History.Outcome.FAILED && line.dueAt() == History.NO_DUE_TIME)
+                .mapToLong(line -> line.at() + line.tookMillis())
+                .findFirst()
+                .orElse(0);
+        // A mailbox keeps no stack trace, so the types of the message and of the exception stand for the place
+        int place = (prefix + first.failure().split(":", 2)[0]).hashCode();
+        EntryBuilder shown = new EntryBuilder(entry);
+        shown.failure = new Failure(
+                first.attempts(),
+                History.NO_DUE_TIME,
+                first.failingSince(),
+                Math.max(lastAt, first.failingSince()),
+                prefix + first.failure(),
+                FailureGroup.cause(place, first.failure(), first.name()));
+        return new WorkerSnapshot(
+                worker.name(), shown.build(), worker.enlistedAt(), worker.turns(), worker.nextTurnAt(), 0, null);
+    }
+
+    /** Whether {@link #shownIn} has taken a failure from a message. */
+    public static boolean isOfMessage(Failure failure) {
+        return failure.dueAt() == History.NO_DUE_TIME;
+    }
+}
