@@ -5,13 +5,14 @@ import { count, nounOf, retention } from "./texts.js";
 
 const ACTIONS = {
   run: { verb: "Run", done: "Scheduled a turn for", consequence: "Their next turns are due at once. Paused workers are skipped." },
+  retry: { verb: "Retry", done: "Retried" },
   pause: { verb: "Pause", done: "Paused", consequence: "They take no turns until they are resumed. Running turns end first. New workers still run; to stop those too, pause the whole kind." },
   resume: { verb: "Resume", done: "Resumed", consequence: "Workers that missed a turn take it at once." },
   terminate: { verb: "Terminate", done: "Terminated", consequence: "A terminated worker takes no more turns. This cannot be undone." },
 };
 
 /** To resume a worker that gave up is to retry its turn. */
-const RETRY = { verb: "Retry", done: "Retried", consequence: "They are resumed, and their turns get all their attempts again." };
+const RETRY = { ...ACTIONS.retry, consequence: "They are resumed, and their turns get all their attempts again." };
 
 const wordsFor = (action, target) => (action === "resume" && target.gaveUp ? RETRY : ACTIONS[action]);
 
@@ -48,7 +49,7 @@ export function act(kind, action, target) {
     if (ends) target.terminated?.();
     let warning = changed ? "" : "They have ended, or no longer match.";
     if (skipped) warning = `Skipped ${count(skipped, `paused ${nounOf(kind)}`)}. Resume ${skipped === 1 ? "it" : "them"} first.`;
-    if (skipped && kind.gaveUp) warning += " The filter “Gave up” retries those that have used up their attempts.";
+    if (skipped && kind.gaveUp && action === "run") warning += " The filter “Gave up” retries those that have used up their attempts.";
     return [`${done} ${count(changed, nounOf(kind))}.`, warning];
   }
   return perform({

@@ -16,6 +16,22 @@ export function enable(button, enabled) {
 
 export const isEnabled = (button) => button.getAttribute("aria-disabled") !== "true";
 
+/** The element with the focus, and then the elements around it that can take the focus. */
+let focusPath = [];
+addEventListener("focusin", (event) => (focusPath = event.composedPath().filter((each) => each === event.target || each.matches?.("[tabindex]"))));
+addEventListener("pointerdown", () => (focusPath = []));
+
+/** If the element with the focus is gone or hidden, moves the focus to its section, or else to the heading. */
+export function keepFocus() {
+  const isShown = (element) => element.getClientRects().length > 0;
+  if (focusPath.length && !isShown(focusPath[0])) (focusPath.find(isShown) ?? $("h1")).focus({ preventScroll: true });
+}
+
+/** Scrolls up to the top of a list after a click on its pager. With a keyboard, the focused button must stay in view. */
+export function showTop(list, { detail }) {
+  if (detail && list.getBoundingClientRect().top < 0) list.scrollIntoView();
+}
+
 const copyOfTemplate = (parent) => parent.nextElementSibling.content.firstElementChild.cloneNode(true);
 
 /** Shows one child for each item, and reuses the children by the items' names. By default, a new one copies the template after the parent. */
@@ -28,10 +44,7 @@ export function reconcile(parent, items, update, create = copyOfTemplate) {
     update(child, item);
     return child;
   });
-  for (const gone of known.values()) {
-    if (gone.contains(document.activeElement)) parent.closest("[tabindex]")?.focus({ preventScroll: true });
-    gone.remove();
-  }
+  for (const gone of known.values()) gone.remove();
   // A child that moves loses its focus, so the others move around it
   const focused = children.find((child) => child.contains(document.activeElement));
   let place = parent.firstElementChild;

@@ -39,7 +39,7 @@ export function kindPage(kindName, refresh) {
       $(".group", item).ariaCurrent = cause === listed ? "true" : null;
       showCause(item, workers, group);
       write($("button", item), `Retry ${number(workers)}`);
-      $("button", item).onclick = () => act(kind, "run", { description: "the workers with this cause", bodies: [{ cause }] }).then(refresh);
+      $("button", item).onclick = () => act(kind, "retry", { description: "the workers with this cause", bodies: [{ cause }] }).then(refresh);
     });
   }
 

@@ -1,7 +1,7 @@
 // The workers of a kind, living or ended: filters, search, order, pages and selection
 import { report, showActions } from "./actions.js";
 import { get, kindUrl, pathOf, queryOf, workerUrl } from "./api.js";
-import { $, $$, enable, isEnabled, reconcile, write } from "./dom.js";
+import { $, $$, enable, isEnabled, reconcile, showTop, write } from "./dom.js";
 import { TONES, canHave, count, end, hasSkipped, nextTurn, nounOf, number, past, retention, summary, workersWith } from "./texts.js";
 
 const DEFAULTS = { status: "", cause: "", search: "", state: "", sort: "health,asc", page: "0", size: "50" };
@@ -151,6 +151,7 @@ export function workerList(kindName, refresh) {
 
   function selectedWorkers() {
     const names = [...selected];
+    const { until } = shown;
     const bodies = [];
     for (let from = 0; from < names.length; from += MAX_NAMES) bodies.push({ names: names.slice(from, from + MAX_NAMES) });
     return {
@@ -158,6 +159,7 @@ export function workerList(kindName, refresh) {
       description: count(names.length, `selected ${nounOf(shown.kind)}`),
       gaveUp: shown.filter.status === "gave-up",
       bodies,
+      guard: () => ({ until }),
       terminated: () => names.forEach((name) => selected.delete(name)),
     };
   }
@@ -174,7 +176,7 @@ export function workerList(kindName, refresh) {
       alwaysAsks: true,
       gaveUp: filter.status === "gave-up",
       // While the dialog is open, workers enlist and states change. An outage that begins then must not end all workers
-      guard: (action) => (filter.state || (action === "terminate" && (filter.status || filter.cause)) ? { atMost: total } : { until }),
+      guard: (action) => ({ until, atMost: (filter.state || (action === "terminate" && (filter.status || filter.cause))) && total }),
     };
   }
 
@@ -215,8 +217,13 @@ export function workerList(kindName, refresh) {
     debounce = setTimeout(() => go({ search: $("#search").value, state: $("#search-state").value, page: 0 }, "replaceState"), DEBOUNCE_MILLIS);
   };
   $("[role=search]").onsubmit = (event) => event.preventDefault();
-  $("#previous").onclick = ({ target }) => isEnabled(target) && go({ page: shown.page - 1 });
-  $("#next").onclick = ({ target }) => isEnabled(target) && go({ page: shown.page + 1 });
+  for (const [button, step] of [[$("#previous"), -1], [$("#next"), 1]]) {
+    button.onclick = (event) => {
+      if (!isEnabled(button)) return;
+      showTop($("#list"), event);
+      go({ page: shown.page + step });
+    };
+  }
   $("#pages").onsubmit = (event) => {
     event.preventDefault();
     go({ page: $("#page").valueAsNumber - 1 });

@@ -1,7 +1,7 @@
 // A mailbox or a list of dead letters, with buttons to retry and discard messages
 import { perform } from "./actions.js";
 import { get, post, queryOf, workerUrl } from "./api.js";
-import { $, $$, enable, isEnabled, reconcile, write } from "./dom.js";
+import { $, $$, enable, isEnabled, reconcile, showTop, write } from "./dom.js";
 import { ago, capital, count, fromNow, indented, number, shortened, time } from "./texts.js";
 
 const PAGE_SIZE = 10;
@@ -71,9 +71,7 @@ export function messageList(list, kindName, name, refresh) {
       const warning = skipped ? `Skipped ${number(skipped)}: ${skips[action]}.` : messages ? "" : "The list has changed in the meantime.";
       return [`${done} ${count(messages, noun)}.`, warning];
     }
-    // After the first click of a double click, another message may be under the pointer
-    button.onclick = ({ detail }) =>
-      detail <= 1 && perform({ verb: capital(action), description, consequence: asks && consequence, subjects: "messages", send }).then(refresh);
+    button.onclick = () => perform({ verb: capital(action), description, consequence: asks && consequence, subjects: "messages", send }).then(refresh);
   }
 
   function updateRow(row, message, until) {
@@ -118,7 +116,11 @@ export function messageList(list, kindName, name, refresh) {
     for (const button of $$(".pages button", section)) {
       const target = page.number + Number(button.value);
       enable(button, target >= 0 && target <= lastPage);
-      button.onclick = () => isEnabled(button) && go({ page: target });
+      button.onclick = (event) => {
+        if (!isEnabled(button)) return;
+        showTop(section, event);
+        go({ page: target });
+      };
     }
     if (reveals) section.scrollIntoView({ block: "nearest" });
     reveals = false;

@@ -91,8 +91,7 @@ export function showInstances({ instances, others, departures = [], store }, ref
     write(button, verb);
     button.ariaLabel = `${verb} ${name}`;
     button.hidden = !id || instance.callerOnly || state === "LEAVING" || (instances.length === 1 && verb === "Drain");
-    // The second click of a double click could undo the first
-    button.onclick = ({ detail }) => detail > 1 ? undefined : post(`instances/${id}/${verb.toLowerCase()}`, {}).then(
+    button.onclick = () => post(`instances/${id}/${verb.toLowerCase()}`, {}).then(
       () => report(`Started to ${verb.toLowerCase()} ${name}.`, "success"),
       (problem) => report(problem.message, "failure"),
     ).finally(refresh);

@@ -55,6 +55,7 @@ export const TONES = {
   received: "success",
   finished: "success",
   failed: "failure",
+  skipped: "failure",
   lost: "warning",
   terminated: "warning",
 };
@@ -91,7 +92,7 @@ export function lastOutcome({ lastOutcome, failures, ended }) {
   if (!lastOutcome) return ["No turn has ended yet"];
   const took = duration(lastOutcome.durationMillis);
   if (lastOutcome.succeeded) return [`Succeeded in ${took}`, "success"];
-  return [`Failed after ${took} (${failures ? `attempt ${number(failures)}` : "gave up"})`, "failure"];
+  return [`Failed after ${took} (${failures ? `attempt ${number(failures)}` : "the run was skipped"})`, "failure"];
 }
 
 /** A state in one line, without the punctuation of its outer object. */

@@ -4,7 +4,7 @@ import { get, kindUrl, pathOf } from "./api.js";
 import { $, reconcile, write } from "./dom.js";
 import { stateEditor } from "./editor.js";
 import { messageList } from "./messages.js";
-import { TONES, capital, count, duration, end, hasSkipped, lastOutcome, nextTurn, number, past, retention, time } from "./texts.js";
+import { TONES, capital, clock, count, duration, end, hasSkipped, lastOutcome, nextTurn, number, past, retention, time } from "./texts.js";
 
 export function workerPage(kindName, name, refresh) {
   const showState = stateEditor(kindName, name, refresh);
@@ -20,6 +20,8 @@ export function workerPage(kindName, name, refresh) {
       label: (verb) => (verb === "Run" ? "Run now" : verb),
       description: `“${name}”`,
       bodies: [{ names: [name] }],
+      // Spares a new worker that takes this name while the dialog is open
+      guard: () => ({ until: worker.enlistedAt }),
       gaveUp: worker.gaveUp,
       allows: (action) => action === "terminate" || worker.paused === (action === "resume"),
     }, refresh);
@@ -36,7 +38,10 @@ export function workerPage(kindName, name, refresh) {
     write($("#failed-at"), past(lastFailure.at));
     write($("#failure"), lastFailure.message, failures && "failure");
     write($("#stack"), stackTrace ?? "");
-    $("#no-stack").hidden = Boolean(stackTrace);
+    const whyNoStack = lastFailure.ofMessage
+      ? "The application’s log has the stack trace of this message."
+      : "The stack trace is no longer kept. It returns when this cause recurs.";
+    write($("#no-stack"), stackTrace ? "" : whyNoStack);
     $("#same-cause").hidden = !failures || Boolean(ended);
     $("#same-cause").href = kindUrl(kindName, { status: "failing", cause: lastFailure.cause });
   }
@@ -87,23 +92,28 @@ function showDetails(kind, worker) {
   write($("#enlisted"), past(worker.enlistedAt));
 }
 
-function details({ outcome, message, count: streak }) {
+function details({ outcome, skipped, message, count: streak }) {
   if (outcome === "lost") return "Its instance ended";
+  if (skipped) return `The job dropped this run after it failed: ${message}`;
   if (!message) return streak > 1 ? `The last of ${number(streak)} turns that succeeded in a row` : "";
   const dropped = outcome === "duplicate" ? ": dropped, because its idempotency key was used" : "";
   return message + dropped + (streak > 1 ? ` (the last of ${number(streak)} in a row)` : "");
 }
 
+const isSameDay = (one, other) => new Date(one).toDateString() === new Date(other).toDateString();
+
 function showAttempts(attempts) {
   $("#attempts").hidden = !attempts.length;
   $("#attempts").classList.toggle("untraced", !attempts.some((attempt) => attempt.traceId));
+  $("#attempts").classList.toggle("unscheduled", !attempts.some((attempt) => attempt.dueAt));
   reconcile($("#attempts tbody"), attempts.map((each, index) => ({ ...each, name: String(index) })), (row, attempt) => {
-    const { at, durationMillis, host, traceId, traceUrl } = attempt;
-    const outcome = attempt.rejected ? "rejected" : attempt.outcome;
+    const { at, dueAt, durationMillis, instance, traceId, traceUrl } = attempt;
+    const outcome = attempt.rejected ? "rejected" : attempt.skipped ? "skipped" : attempt.outcome;
     write($(".when", row), time(at));
+    write($(".due", row), !dueAt ? "" : isSameDay(dueAt, at) ? clock(dueAt, "medium") : time(dueAt));
     write($(".badge", row), capital(outcome), TONES[outcome]);
     write($(".took", row), outcome === "lost" ? "" : duration(durationMillis));
-    write($(".host", row), host ?? "");
+    write($(".host", row), instance);
     write($(".message", row), details(attempt));
     const link = $("a", row);
     const isLink = /^https?:\/\//i.test(traceUrl);

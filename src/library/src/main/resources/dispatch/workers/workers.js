@@ -1,10 +1,10 @@
 // The console of an application's workers: opens the page that the URL names, and refreshes it
 import { base, get, kindUrl } from "./api.js";
-import { $, reconcile, write } from "./dom.js";
+import { $, keepFocus, reconcile, write } from "./dom.js";
 import { kindPage } from "./kind.js";
 import { showDepartures, showInstances, showKinds, showWarnings } from "./overview.js";
 import { showPauses } from "./pauses.js";
-import { number } from "./texts.js";
+import { clock, number } from "./texts.js";
 import { showWaiting } from "./waiting.js";
 import { workerPage } from "./worker.js";
 
@@ -12,6 +12,10 @@ const REFRESH_MILLIS = 2_000;
 const MAX_REFRESH_MILLIS = 30_000;
 /** A refresh searches all workers of a kind. The pause after it is so many times as long, to leave processor time for turns. */
 const PAUSE_FACTOR = 10;
+/** The page is no longer live if a refresh takes this long, for example because an instance is frozen. */
+const WAITING_MILLIS = 3_000;
+/** With a longer pause between refreshes, the page does not call itself live. */
+const LIVE_MILLIS = 5_000;
 /** Beyond the first page, only the warnings of the instances are shown. */
 const WARNING_MILLIS = 10_000;
 
@@ -19,7 +23,7 @@ const [kindName, nameInPath] = location.pathname.slice(base.pathname.length).spl
 const workerName = kindName && (nameInPath || new URLSearchParams(location.search).get("name"));
 /** Takes a kind, fetches what its page needs, and returns a function that shows it. */
 const loadPage = workerName ? workerPage(kindName, workerName, refresh) : kindName && kindPage(kindName, refresh);
-let kinds, timer, answeredAt, departedAt;
+let kinds, timer, waiting, answeredAt, departedAt;
 let latest = 0;
 let lastMillis = 0;
 
@@ -55,30 +59,35 @@ async function poll(maxPauseMillis) {
   if (document.hidden) return;
   const request = ++latest;
   const start = performance.now();
+  // One slow answer does not count, or the page would stand still after each failover
+  const pause = () => Math.min(Math.max(REFRESH_MILLIS, PAUSE_FACTOR * Math.min(performance.now() - start, lastMillis)), maxPauseMillis);
+  if ($("#connection").dataset.state !== "lost") {
+    waiting ??= setTimeout(() => showConnection("waiting", "Waiting…", "An instance is slow to answer."), WAITING_MILLIS);
+  }
   try {
     const show = await load();
     if (request !== latest) return;
     showNavigation();
     showWaiting(kinds, kindName, workerName);
-    showConnection("live", "Live", "");
+    showConnection("live", pause() > LIVE_MILLIS ? "Refreshes slowly" : "Live");
     answeredAt = new Date();
     show();
   } catch (problem) {
     if (request !== latest) return;
-    const age = answeredAt ? ` This page shows the data of ${answeredAt.toLocaleTimeString("en", { hourCycle: "h23" })}.` : "";
-    showConnection("lost", problem.status === 401 ? "Logged out" : "Reconnecting…", problem.message + age);
+    showConnection("lost", problem.status === 401 ? "Logged out" : "Reconnecting…", problem.message);
   }
-  // One slow answer does not count, or the page would stand still after each failover
-  const millis = performance.now() - start;
-  const pause = Math.min(Math.max(REFRESH_MILLIS, PAUSE_FACTOR * Math.min(millis, lastMillis)), maxPauseMillis);
-  lastMillis = millis;
-  if (request === latest) timer = setTimeout(() => poll(MAX_REFRESH_MILLIS), pause);
+  keepFocus();
+  if (request === latest) timer = setTimeout(() => poll(MAX_REFRESH_MILLIS), pause());
+  lastMillis = performance.now() - start;
 }
 
-function showConnection(state, text, notice) {
+function showConnection(state, text, trouble) {
+  clearTimeout(waiting);
+  waiting = undefined;
+  const age = answeredAt ? ` This page shows the data of ${clock(answeredAt, "medium")}.` : "";
   $("#connection").dataset.state = state;
   write($("#connection"), text);
-  write($("#outage"), notice, "failure");
+  write($("#outage"), trouble ? trouble + age : "", state === "lost" ? "failure" : "warning");
 }
 
 function showNavigation() {
@@ -96,12 +105,20 @@ function showNavigation() {
   });
 }
 
-// The second click of a double click would repeat an action, confirm its dialog, or hit the button that has taken its place
+// The second click of a double click would repeat an action, confirm its dialog, or hit whatever has taken the place of the button
+let clicked;
 document.addEventListener("click", (event) => {
-  if (event.detail < 2 || !event.target.closest("button:not(#previous, #next, [data-sort])")) return;
-  event.preventDefault();
-  event.stopPropagation();
+  const button = event.target.closest("button");
+  if (event.detail < 2) clicked = button;
+  else if (button === clicked ? button?.matches(":not(#pages *, .pages *, [data-sort])") : button || clicked) {
+    event.preventDefault();
+    event.stopPropagation();
+  }
 }, true);
+// A held Enter key clicks a button again and again
+document.addEventListener("keydown", (event) => {
+  if (event.repeat && event.key === "Enter" && event.target.matches("button")) event.preventDefault();
+});
 document.addEventListener("visibilitychange", refresh);
 $("#home").ariaCurrent = kindName ? null : "page";
 write($("#title"), workerName || kindName || "Workers");

@@ -194,6 +194,16 @@ public class Browser implements AutoCloseable {
         press(point, 2);
     }
 
+    /** Holds the Enter key until it has repeated twice. */
+    public void holdEnter() {
+        for (boolean repeats : List.of(false, true, true)) {
+            command(
+                    "Input.dispatchKeyEvent",
+                    Map.of("type", "keyDown", "key", "Enter", "text", "\r", "autoRepeat", repeats));
+        }
+        command("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", "Enter"));
+    }
+
     private Map<?, ?> middleOf(String selector) {
         return (Map<?, ?>) until(browser -> driver.executeScript("""
                 const element = document.querySelector(arguments[0]);

@@ -423,7 +423,7 @@ class ConsoleBrowserTests {
             browser.click("#causes li:first-child .group");
             browser.awaitText("#matching", "2 failing workers with this cause");
             browser.click("#causes li:first-child button");
-            browser.awaitText("#outcome", "Scheduled a turn for 2 workers");
+            browser.awaitText("#outcome", "Retried 2 workers");
             browser.awaitText("[data-name=Bob] .outcome", "2×");
             browser.click("[data-action=pause]");
             browser.awaitText("dialog", "Pause 2 failing workers with this cause?");
@@ -443,10 +443,12 @@ class ConsoleBrowserTests {
     @Test
     void terminationIsRefusedIfMoreWorkersFailThanWereConfirmed() {
         devices.enlist("Ada", BROKEN);
+        enlist("Bob");
         try (Browser browser = open("/workers/devices?status=failing")) {
             browser.awaitText("[data-action=terminate]", "Terminate all 1 matching");
             browser.click("[data-action=terminate]");
-            devices.enlist("Bob", BROKEN);
+            devices.put("Bob", BROKEN);
+            devices.run("Bob");
             browser.awaitText("#matching", "2 failing workers");
 
             browser.click("#confirm");
@@ -473,6 +475,143 @@ class ConsoleBrowserTests {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/Ada", "?status=failing", "?selected"})
+    void terminationSparesANamesakeThatEnlistsWhileItsDialogIsOpen(String page) {
+        devices.enlist("Ada", BROKEN);
+        try (Browser browser = open("/workers/devices" + page)) {
+            browser.awaitText("main", "No route to");
+            if (page.equals("?selected")) {
+                browser.click("[data-name=Ada] input");
+            }
+            browser.click("[data-action=terminate]:not([aria-disabled=true])");
+            devices.terminate("Ada");
+            devices.enlist("Ada", BROKEN);
+            await().until(() -> devices.find("Ada").orElseThrow().lastFailure() != null);
+
+            browser.click("#confirm");
+
+            browser.awaitText("#outcome", "Terminated 0 workers");
+            assertThat(devices.find("Ada")).isPresent();
+        }
+    }
+
+    @Test
+    void workerWhoseMessageFailsIsFailingAndItsRetryRepeatsTheMessage() {
+        Workers<Wallet> wallets = workers(application, "wallets");
+        wallets.send("Ivy", new Deposit("flaky", 1));
+        try (Browser browser = open("")) {
+            browser.awaitText("[data-name=wallets] [data-status=failing]", "1");
+            browser.show(CONSOLE + "/workers/wallets/Ivy").awaitText("#status", "Failing");
+            browser.awaitText("#failure", "Deposit: IllegalStateException: The bank is busy");
+            browser.click("#same-cause");
+            browser.awaitText("[data-name=Ivy] .outcome", "1× Deposit: IllegalStateException");
+
+            browser.click("#causes button");
+
+            browser.awaitText("#dead-letters .why", "2 failed attempts");
+            browser.click("#dead-letters tbody [value=discard]");
+            browser.click("#confirm");
+            browser.awaitText("#outcome", "Discarded 1 dead letter.");
+        }
+    }
+
+    @Test
+    void retryOfACauseResumesTheWorkersThatGaveUp() {
+        Workers<String> parcels = workers(application, "parcels");
+        parcels.enlist(Map.of("Cid", "anonymous", "Dan", "anonymous"));
+        await().until(() -> parcels.stream().allMatch(Status::gaveUp));
+        try (Browser browser = open("/workers/parcels")) {
+            browser.awaitText("#causes button", "Retry 2");
+
+            browser.find("#causes button").sendKeys(Keys.ENTER);
+
+            browser.awaitText("#outcome", "Retried 2 workers.");
+            await().until(() -> parcels.stream().findAny().isEmpty());
+            browser.find("h1:focus");
+        }
+    }
+
+    @Test
+    void droppedRunOfAJobIsShownAsSkippedWithItsDueTime() {
+        try (Browser browser = open("/workers/recurring/audit")) {
+            browser.awaitText("#attempts .how", "Skipped");
+            browser.awaitText("#attempts td.due", ":");
+            browser.awaitText(
+                    "#attempts .host",
+                    EngineInternals.instances(application).self().name());
+            assertThat(browser.accessibilityProblems("#attempts")).isEmpty();
+            assertFitsAPhone(browser);
+        }
+    }
+
+    @Test
+    void pageIsNotLiveWhileItsInstanceIsFrozen() {
+        try (Browser browser = open("/workers/devices")) {
+            browser.run("""
+                    const { fetch } = window;
+                    const thawed = new Promise((resolve) => (window.thaw = resolve));
+                    window.fetch = (url) => thawed.then(() => fetch(url));
+                    document.dispatchEvent(new Event("visibilitychange"));""");
+
+            browser.awaitText("#connection", "Waiting…");
+            browser.awaitText("#outage", "This page shows the data of ");
+
+            browser.run("thaw()");
+            browser.awaitLive();
+            browser.find("#outage:empty");
+        }
+    }
+
+    @Test
+    void doubleClickInADialogSelectsNothingBehindIt() {
+        enlist("Ada");
+        try (Browser browser = open("/workers/devices")) {
+            browser.awaitText("[data-action=pause]", "Pause all 1");
+            browser.click("[data-action=pause]");
+            browser.click("dialog [autofocus]");
+
+            browser.run("""
+                    document.querySelector("[data-name=Ada] input")
+                      .dispatchEvent(new MouseEvent("click", { detail: 2, bubbles: true, cancelable: true }));""");
+
+            assertThat(browser.shows("input:checked")).isFalse();
+        }
+    }
+
+    @Test
+    void heldEnterKeyRunsOneTurn() {
+        enlist("Ada");
+        try (Browser browser = open("/workers/devices/Ada")) {
+            browser.awaitText("#turns", "1 turn");
+            browser.run("""
+                    const button = document.querySelector("[data-action=run]");
+                    window.clicks = 0;
+                    button.addEventListener("click", () => clicks++);
+                    button.focus();""");
+
+            browser.holdEnter();
+
+            browser.awaitText("#outcome", "Scheduled a turn");
+            assertThat(browser.run("return clicks")).isEqualTo(1L);
+        }
+    }
+
+    @Test
+    void nextPageBeginsAtItsTopOnAPhone() {
+        enlist(IntStream.range(100, 140).mapToObj(number -> "D" + number).toArray(String[]::new));
+        try (Browser browser = open("/workers/devices?size=20")) {
+            browser.resize(320, 640);
+            browser.awaitText("#living tbody tr:first-child", "D100");
+
+            browser.click("#next");
+
+            browser.awaitText("#living tbody tr:first-child", "D120");
+            assertThat(browser.run("return document.querySelector('#list').getBoundingClientRect().top >= 0"))
+                    .isEqualTo(true);
+        }
+    }
+
     @Test
     void doubleClickRunsOneTurn() {
         enlist("Ada");
@@ -492,14 +631,14 @@ class ConsoleBrowserTests {
     @Test
     void searchOfStatesActsOnNoMoreWorkersThanItShowed() {
         Device wanted = new Device("Köln+1 🦸", 0);
-        enlist("Ada");
+        enlist("Ada", "Dan");
         devices.enlist(Map.of("Bob", wanted, "Cid", wanted));
         try (Browser browser = open("/workers/devices")) {
             browser.find("#search-state").sendKeys("köln+1 ");
             browser.awaitText("#matching", "2 workers whose state contains “köln+1”");
             assertThat(browser.accessibilityProblems("#list")).isEmpty();
             browser.click("[data-action=pause]");
-            devices.enlist("Dan", wanted);
+            devices.put("Dan", wanted);
             browser.click("#confirm");
             browser.awaitText("#outcome", "3 match by now. Nothing was changed.");
 
