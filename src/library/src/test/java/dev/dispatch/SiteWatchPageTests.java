@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.openqa.selenium.Keys;
 
 /** The page of the example Site watch in a real browser, with a stub of its routes. */
 @NeedsBrowser
@@ -66,6 +67,14 @@ class SiteWatchPageTests {
         browser.click("[data-name=Shop] button");
         browser.awaitNone("[data-name=Shop]");
         assertThat(sites).containsExactly("Mail");
+    }
+
+    @Test
+    void focusStaysInTheTableWhenItsSiteIsForgotten() {
+        browser.find("[data-name=Blog] button").sendKeys(Keys.ENTER);
+
+        browser.awaitNone("[data-name=Blog]");
+        assertThat(browser.shows("table:focus")).isTrue();
     }
 
     @Test

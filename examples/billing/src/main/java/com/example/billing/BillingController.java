@@ -1,8 +1,8 @@
 package com.example.billing;
 
-import dev.dispatch.worker.WorkersUnavailableException;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import jakarta.persistence.EntityManager;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,13 +1,13 @@
 package com.example.watch;
 
-import org.springframework.web.bind.annotation.ExceptionHandler;
-import org.springframework.http.ProblemDetail;
-import dev.dispatch.worker.WorkersUnavailableException;
 import dev.dispatch.worker.Status;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.net.URI;
 import java.util.List;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.ProblemDetail;
 import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
