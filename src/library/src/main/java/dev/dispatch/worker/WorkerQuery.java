@@ -37,7 +37,7 @@ public final class WorkerQuery {
     public enum Condition {
         /** An attempt of its turn or of a message runs. */
         RUNNING,
-        /** The last attempt of its turn has failed. */
+        /** The last attempt of its turn has failed, or that of its next message. */
         FAILING,
         /** Its turn or message is late. */
         OVERDUE,

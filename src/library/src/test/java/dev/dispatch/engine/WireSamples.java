@@ -102,9 +102,10 @@ final class WireSamples {
     }
 
     private static String history() {
-        History earlier = new History(1, 2, History.Outcome.COMPLETED, 3, "other", null, null, null);
+        History earlier =
+                new History(1, History.NO_DUE_TIME, 2, History.Outcome.COMPLETED, 3, "other", null, null, null);
         return roundTrip(
-                new History(4, 5, History.Outcome.FAILED, 6, "host", "message", "trace", earlier),
+                new History(4, -7, 5, History.Outcome.FAILED, 6, "host", "message", "trace", earlier),
                 history -> Objects.requireNonNull(History.write(history)).getBytes(UTF_8),
                 bytes -> Objects.requireNonNull(History.read(new String(bytes, UTF_8))));
     }

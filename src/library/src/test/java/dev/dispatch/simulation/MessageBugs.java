@@ -105,7 +105,7 @@ record MessageBugs(WorkerSimulation world) {
                 given.token(),
                 given.turnKey(),
                 given.process(),
-                given.host(),
+                given.instance(),
                 given.dueAt(),
                 given.since(),
                 given.trace(),

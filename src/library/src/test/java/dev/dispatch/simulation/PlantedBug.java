@@ -257,7 +257,7 @@ enum PlantedBug {
         return new Exchange(
                 exchange.here(),
                 exchange.process(),
-                exchange.host(),
+                exchange.instance(),
                 exchange.request(),
                 exchange.firstToken(),
                 TurnResults.of(results),

@@ -81,7 +81,6 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
                 Map.of("id", none -> instance.member.id, "name", none -> "", "state", none -> Instance.State.ACTIVE));
         Map<String, Function<Object[], ?>> methods = new HashMap<>();
         methods.put("self", none -> self);
-        methods.put("host", none -> "");
         methods.put("process", none -> instance.process);
         methods.put("processes", none -> instance.processes);
         methods.put("memberIds", none -> instance.processes);

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.WorkerLifecycle.Event;
+import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.roster.NameIndex;
 import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.value.NewWorker;
@@ -45,7 +46,9 @@ public final class CommandHandler {
         /** Makes the next attempt due now, or adds a turn if the worker is running. Skips paused workers. */
         RUN,
         PAUSE,
-        RESUME
+        RESUME,
+        /** Repeats the failed turn or message now. Skips workers that are not failing, or that somebody has paused. */
+        RETRY
     }
 
     /** When an update and a turn compete for a worker, one gives way to the other for this time. */
@@ -194,7 +197,7 @@ public final class CommandHandler {
         return rescheduled;
     }
 
-    /** Runs, pauses or resumes the selected workers, and returns their number. Idempotent for each command id. */
+    /** Applies an action to the selected workers, and returns their number. Idempotent for each command id. */
     public int control(UUID command, WorkerSelection selection, Control action, long now) {
         Integer earlierAnswer = population.processed.answerTo(command);
         if (earlierAnswer != null) {
@@ -203,18 +206,15 @@ public final class CommandHandler {
         int changed = 0;
         for (int slot : workers.slots(selection)) {
             WorkerEntry entry = workers.entry(slot);
-            if (action == Control.RUN && !Event.RUN_NOW.isAllowedFor(entry)) {
+            if ((action == Control.RUN && !Event.RUN_NOW.isAllowedFor(entry))
+                    || (action == Control.RETRY && !isRetriable(slot, entry))) {
                 continue;
             }
             recordWaitIfOverdue(slot, now);
             switch (action) {
                 case RUN -> lifecycle.runNow(slot, entry, now);
-                case RESUME -> {
-                    lifecycle.resume(slot, entry, now);
-                    if (workers.firstMessage(slot) != null) {
-                        turnLoop.askForExchange(); // its answer tells the turn loop whether a caller waits
-                    }
-                }
+                case RESUME -> resume(slot, entry, now);
+                case RETRY -> retry(slot, entry, now);
                 case PAUSE -> {
                     lifecycle.pause(slot, entry, now);
                     turnLoop.withdraw(entry.attempt());
@@ -223,6 +223,30 @@ public final class CommandHandler {
             changed++;
         }
         return population.processed.record(command, changed);
+    }
+
+    private void resume(int slot, WorkerEntry entry, long now) {
+        lifecycle.resume(slot, entry, now);
+        if (workers.firstMessage(slot) != null) {
+            turnLoop.askForExchange(); // its answer tells the turn loop whether a caller waits
+        }
+    }
+
+    private boolean isRetriable(int slot, WorkerEntry entry) {
+        return PresentFailure.attempts(workers, slot) > 0
+                && (!entry.paused() || entry.hasGivenUp() || entry.isPausedByCrashes());
+    }
+
+    /** Does nothing if the retry is already running, because a successful retry must not get a second turn. */
+    private void retry(int slot, WorkerEntry entry, long now) {
+        if (entry.paused()) {
+            resume(slot, entry, now);
+        } else if (!entry.isFailing()) {
+            Message first = Objects.requireNonNull(workers.firstMessage(slot)).message();
+            var _ = new MailOperations(workers, mail, changes, turnLoop).retry(first, null, 0, now);
+        } else if (entry.attempt() == null || entry.isReceiving()) {
+            lifecycle.runNow(slot, entry, now);
+        }
     }
 
     /**

@@ -1,7 +1,6 @@
 package dev.dispatch.engine.model;
 
 import dev.dispatch.engine.model.history.Activity;
-import dev.dispatch.engine.model.history.FailureGroup;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Mailboxes;
@@ -324,13 +323,7 @@ final class EntryColumns {
             case GAVE_UP -> entry != null && entry.hasGivenUp();
             case HAS_MESSAGES -> firstMessage(slot) != null;
             case UNSCHEDULED -> nextTurnAt[slot] == WorkerSnapshot.NEVER;
-            case FAILING ->
-                entry != null
-                        && entry.failure() != null
-                        && entry.isFailing()
-                        && (filter.cause() == 0
-                                || FailureGroup.includes(
-                                        filter.cause(), entry.failure().cause()));
+            case FAILING -> PresentFailure.hasCause(this, slot, filter.cause());
         };
     }
 

@@ -227,7 +227,15 @@ final class WorkerLifecycle {
         }
         EntryBuilder next = new EntryBuilder(entry);
         next.attempt = new Attempt(
-                token, turnKey, exchange.process(), exchange.host(), dueAt, exchange.now(), trace, message, isRepeat);
+                token,
+                turnKey,
+                exchange.process(),
+                exchange.instance(),
+                dueAt,
+                exchange.now(),
+                trace,
+                message,
+                isRepeat);
         next.holds = TurnHolds.NONE; // all have expired
         transition(Event.BEGIN, slot, entry, next.build(), dueAt);
     }
@@ -589,7 +597,7 @@ final class WorkerLifecycle {
         next.attempt = null;
         next.tookMillis = result.tookMillis();
         next.crashes = 0;
-        next.history = result.historyLine(entry.runningAttempt()).after(entry.history(), workers.historyDetail());
+        next.history = result.historyLine(entry).after(entry.history(), workers.historyDetail());
         return next;
     }
 
@@ -598,7 +606,8 @@ final class WorkerLifecycle {
         Attempt attempt = entry.runningAttempt();
         EntryBuilder next = nextVersion(entry, now);
         next.attempt = null;
-        next.history = History.of(attempt.since(), 0, History.Outcome.LOST, attempt.host(), null, null)
+        next.history = History.of(attempt.since(), 0, History.Outcome.LOST, attempt.instance(), null, null)
+                .withDueAt(entry.runningTurnDueAt())
                 .after(entry.history(), workers.historyDetail());
         return next;
     }

@@ -193,7 +193,7 @@ final class RosterLink {
         inFlight = new Exchange(
                 here,
                 instances.process(),
-                instances.host(),
+                instances.self().name(),
                 isOwn ? request : null,
                 firstToken,
                 packResults(here.now().toEpochMilli()),

@@ -49,7 +49,9 @@ class EntryColumnsTests {
     @Test
     void workersThatOnlySucceedShareOneHistory() {
         for (int slot = 0; slot < WORKERS; slot++) {
-            add(entry(slot, new History(NOW + slot, slot, Outcome.COMPLETED, slot + 1, "web-1", null, null, null)));
+            add(entry(
+                    slot,
+                    new History(NOW + slot, NOW - slot, slot, Outcome.COMPLETED, slot + 1, "web-1", null, null, null)));
         }
 
         Object packed = Objects.requireNonNull(ReflectionTestUtils.getField(workers, "entries"));
@@ -68,6 +70,7 @@ class EntryColumnsTests {
         Outcome outcome = Outcome.values()[random.nextInt(Outcome.values().length)];
         return new History(
                 NOW + random.nextLong(-1L << 31, 1L << 31),
+                random.nextBoolean() ? History.NO_DUE_TIME : NOW - random.nextInt(2),
                 random.nextInt(2),
                 outcome,
                 random.nextInt(1, Integer.MAX_VALUE),

@@ -146,11 +146,18 @@ class RosterCountTests {
         }
         return new RosterCount(
                 entries.size(),
-                entries.stream().filter(WorkerEntry::isFailing).count(),
+                roster.living().stream().filter(this::isFailing).count(),
                 entries.stream().filter(WorkerEntry::paused).count(),
                 entries.stream().filter(WorkerEntry::hasGivenUp).count(),
                 scanMail(),
                 bytes);
+    }
+
+    private boolean isFailing(WorkerSnapshot worker) {
+        return WorkerEntry.of(worker).isFailing()
+                || roster.mailOperations().mailbox(worker.name()).stream()
+                        .limit(1)
+                        .anyMatch(first -> first.attempts() > 0);
     }
 
     private static long heapBytes(WorkerSnapshot worker) {

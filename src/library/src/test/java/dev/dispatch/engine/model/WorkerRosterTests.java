@@ -188,7 +188,7 @@ class WorkerRosterTests {
         assertThat(WorkerEntry.of(ended).state()).isEqualTo(state("sent"));
         assertThat(History.write(WorkerEntry.of(ended).history()))
                 .isEqualTo(
-                        "1100\t9\tFINISHED\t1\tweb-1\t\t\n1000\t0\tLOST\t1\tweb-1\t\t\n1000\t7\tFAILED\t1\tweb-1\t\tdown");
+                        "1100\t9\tFINISHED\t1\tweb-1\t\t\t100\n1000\t0\tLOST\t1\tweb-1\t\t\t0\n1000\t7\tFAILED\t1\tweb-1\t\tdown\t0");
     }
 
     @Test

@@ -147,7 +147,7 @@ final class LoopFixture {
         when(client.instances().clusterTime()).then(call -> now - clockStep);
         when(client.instances().process()).thenReturn(PROCESS);
         when(client.instances().self().id()).thenReturn(PROCESS);
-        when(client.instances().host()).thenReturn("web-1");
+        when(client.instances().self().name()).thenReturn("web-1");
         when(client.instances().processes()).thenReturn(Set.of(PROCESS));
         Map<Integer, WorkerRoster> rosters = new HashMap<>(others);
         rosters.put(ROSTER, roster);

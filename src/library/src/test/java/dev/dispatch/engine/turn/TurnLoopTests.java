@@ -108,7 +108,7 @@ class TurnLoopTests {
         when(client.nanoTime()).thenReturn(() -> TimeUnit.MILLISECONDS.toNanos(now.toEpochMilli()));
         when(client.instances().clusterTime()).then(call -> now.toEpochMilli());
         when(client.instances().process()).thenReturn(PROCESS);
-        when(client.instances().host()).thenReturn("web-1");
+        when(client.instances().self().name()).thenReturn("web-1");
         when(client.instances().processes()).thenReturn(Set.of(PROCESS));
         when(client.rosters().own()).thenReturn(Set.of(7));
         when(client.rosters().sweep(any())).thenReturn(sweep);

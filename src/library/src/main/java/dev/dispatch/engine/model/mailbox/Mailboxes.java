@@ -33,6 +33,9 @@ public final class Mailboxes {
     /** For each name, the number of waiting messages that expect a reply. */
     private final Map<String, Integer> calls = new LinkedHashMap<>();
 
+    /** For each name, the number of waiting messages with failed attempts. */
+    private final Map<String, Integer> failures = new LinkedHashMap<>();
+
     /** For each time of sending, the number of mailboxes whose first message has that time. */
     private final NavigableMap<Long, Integer> firstsBySentAt = new TreeMap<>();
 
@@ -98,6 +101,9 @@ public final class Mailboxes {
             if (envelope.message().caller() != null) {
                 calls.merge(envelope.name(), change, Mailboxes::sumUnlessZero);
             }
+            if (envelope.attempts() > 0) {
+                failures.merge(envelope.name(), change, Mailboxes::sumUnlessZero);
+            }
         }
     }
 
@@ -134,6 +140,11 @@ public final class Mailboxes {
     /** A view of the names whose mailboxes have a message that expects a reply. Replicas can differ in the order. */
     public Set<String> calledNames() {
         return Collections.unmodifiableSet(calls.keySet());
+    }
+
+    /** A view of the names whose mailboxes have a message with failed attempts. */
+    public Set<String> namesWithFailures() {
+        return Collections.unmodifiableSet(failures.keySet());
     }
 
     /** The message that a worker handles now or next; null if it has none. */

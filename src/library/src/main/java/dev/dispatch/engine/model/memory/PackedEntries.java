@@ -31,12 +31,12 @@ public final class PackedEntries {
     private final BitSet unpacked = new BitSet();
 
     /**
-     * Histories that many workers share. A worker's own history differs from its template only in time, duration and
+     * Histories that many workers share. A worker's own history differs from its template only in times, duration and
      * count, which are in the row.
      */
     private @Nullable History[] templates = {};
 
-    /** Indexed by a hash of the host. */
+    /** Indexed by a hash of the instance. */
     private final @Nullable History[] templateCache = new History[CACHED_TEMPLATES];
 
     private final RowCodec codec = new RowCodec();
@@ -116,7 +116,7 @@ public final class PackedEntries {
         if (history == null || history.earlier() != null || !ROUTINE.contains(history.outcome())) {
             return history;
         }
-        int index = Math.floorMod(history.host().hashCode(), CACHED_TEMPLATES);
+        int index = Math.floorMod(history.instance().hashCode(), CACHED_TEMPLATES);
         if (!fits(templateCache[index], history)) {
             templateCache[index] = history;
         }

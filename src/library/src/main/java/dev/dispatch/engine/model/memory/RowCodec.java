@@ -78,6 +78,7 @@ final class RowCodec {
         numbers.put(entry.edit());
         if (entry.history() != null) {
             numbers.put(entry.history().at() - version);
+            numbers.putTime(entry.history().dueAt(), entry.lastDueAt()); // equal after a successful turn
             numbers.put(entry.history().count());
         }
         int stateBytes = largeState(entry) == null ? entry.state().length : 0;
@@ -100,8 +101,9 @@ final class RowCodec {
         long plannedAt = numbers.getTime(version);
         int tookMillis = (int) numbers.get();
         int edit = (int) numbers.get();
-        History history =
-                template == null ? null : template.with(version + numbers.get(), tookMillis, (int) numbers.get());
+        History history = template == null
+                ? null
+                : template.with(version + numbers.get(), numbers.getTime(lastDueAt), tookMillis, (int) numbers.get());
         return new WorkerEntry(
                 largeState != null ? largeState : Arrays.copyOfRange(row, row.length - stateLength, row.length),
                 version,

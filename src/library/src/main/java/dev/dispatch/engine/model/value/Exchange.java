@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param here the sending member, with the time of its wall clock
  * @param process the sending process, which keeps its id when its member rejoins
- * @param host the host name of the sender, for histories
+ * @param instance the name of the sender, for histories
  * @param request null if the roster has moved away, so that the sender only delivers its last results
  * @param firstToken the token of the first attempt that is handed out; higher than all earlier tokens of the process
  * @param running the tokens of the sender's attempts that have no result yet
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public record Exchange(
         Sender here,
         UUID process,
-        String host,
+        String instance,
         @Nullable Request request,
         long firstToken,
         TurnResults results,
@@ -41,14 +41,14 @@ public record Exchange(
     public static final long MIN_CLOCK_STEP_MILLIS = 1_000;
 
     public Exchange {
-        host = host.intern(); // each history refers to it
+        instance = instance.intern(); // each history refers to it
     }
 
     /** An exchange of a process that is not stopping, and whose wall clock has the time of the cluster. */
     public Exchange(
             Sender here,
             UUID process,
-            String host,
+            String instance,
             @Nullable Request request,
             long firstToken,
             TurnResults results,
@@ -57,7 +57,7 @@ public record Exchange(
         this(
                 here,
                 process,
-                host,
+                instance,
                 request,
                 firstToken,
                 results,
@@ -74,7 +74,8 @@ public record Exchange(
 
     /** This exchange without its request, for a roster that has moved to another process. */
     public Exchange withoutRequest() {
-        return new Exchange(here, process, host, null, firstToken, results, running, epoch, isStopping, clusterTime);
+        return new Exchange(
+                here, process, instance, null, firstToken, results, running, epoch, isStopping, clusterTime);
     }
 
     /**

@@ -73,17 +73,20 @@ public record TurnResult(
         return attempt != null && attempt.token() == token && attempt.turnKey() == turnKey;
     }
 
-    public History historyLine(WorkerEntry.Attempt attempt) {
+    public History historyLine(WorkerEntry entry) {
+        WorkerEntry.Attempt attempt = entry.runningAttempt();
         String type =
                 attempt.message() == null ? null : attempt.message().message().type();
         History.Outcome ended = switch (outcome) {
             case COMPLETED -> type == null ? History.Outcome.COMPLETED : History.Outcome.RECEIVED;
             case FINISHED -> History.Outcome.FINISHED;
             case DUPLICATE -> History.Outcome.DUPLICATE;
-            case FAILED, OUT_OF_MEMORY, GAVE_UP, SKIPPED, POSTPONED, SNOOZED -> History.Outcome.FAILED;
+            case SKIPPED -> History.Outcome.SKIPPED;
+            case FAILED, OUT_OF_MEMORY, GAVE_UP, POSTPONED, SNOOZED -> History.Outcome.FAILED;
         };
         String text = !isFailure() ? type : type == null ? failure : type + ": " + failure;
-        return History.of(attempt.since(), tookMillis, ended, attempt.host(), text, trace);
+        return History.of(attempt.since(), tookMillis, ended, attempt.instance(), text, trace)
+                .withDueAt(entry.runningTurnDueAt());
     }
 
     /** How an attempt has ended. */

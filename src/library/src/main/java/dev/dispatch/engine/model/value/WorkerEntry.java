@@ -165,7 +165,7 @@ public record WorkerEntry(
             long token,
             long turnKey,
             UUID process,
-            String host,
+            String instance,
             long dueAt,
             long since,
             @Nullable String trace,
@@ -176,8 +176,8 @@ public record WorkerEntry(
                 new Message(NONE, "", "", new byte[0], null, 0, null, null), 0, Envelope.Status.WAITING, 0);
 
         /** An attempt as the store keeps it. {@code WorkerRoster.finishLoad} ends it. */
-        public static Attempt stored(String host, long dueAt, long since, boolean isReceiving) {
-            return new Attempt(0, 0, NONE, host, dueAt, since, null, isReceiving ? ANY_MESSAGE : null, false);
+        public static Attempt stored(String instance, long dueAt, long since, boolean isReceiving) {
+            return new Attempt(0, 0, NONE, instance, dueAt, since, null, isReceiving ? ANY_MESSAGE : null, false);
         }
 
         /** Keeps only what identifies this attempt, and so neither its message nor its trace. */
@@ -314,6 +314,11 @@ public record WorkerEntry(
         return runs.isSnoozed() ? runs.snoozedDueAt() : dueAt;
     }
 
+    /** The deadline of the turn that is running; {@link History#NO_DUE_TIME} if the attempt handles a message. */
+    public long runningTurnDueAt() {
+        return isReceiving() ? History.NO_DUE_TIME : turnDueAt(runningAttempt().dueAt());
+    }
+
     /** The deadline of the present turn with its reasons; {@code dueAt} is as for {@link #turnDueAt}. */
     public Deadline deadline(long dueAt) {
         return new Deadline(turnDueAt(dueAt), schedule, plannedAt);
@@ -348,7 +353,7 @@ public record WorkerEntry(
                 paused,
                 crashes,
                 failure,
-                new Attempt(last.token, turnKey, last.process, last.host, last.dueAt, since, trace, next, false),
+                new Attempt(last.token, turnKey, last.process, last.instance, last.dueAt, since, trace, next, false),
                 schedule,
                 plannedAt,
                 edit,

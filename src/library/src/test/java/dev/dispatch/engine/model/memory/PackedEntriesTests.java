@@ -74,7 +74,7 @@ class PackedEntriesTests {
         next.attempt = random.nextInt(4) == 0 ? ATTEMPT : null;
         if (random.nextBoolean()) {
             next.history = History.of(0, 0, History.Outcome.COMPLETED, "web-" + random.nextInt(3), null, null)
-                    .with(number(), next.tookMillis, (int) number());
+                    .with(number(), number(), next.tookMillis, (int) number());
         }
         return next.build();
     }

@@ -157,7 +157,7 @@ public final class SimulatedRows {
                 running == null
                         ? null
                         : WorkerEntry.Attempt.stored(
-                                running.host(), running.dueAt(), running.since(), entry.isReceiving()),
+                                running.instance(), running.dueAt(), running.since(), entry.isReceiving()),
                 entry.schedule(),
                 entry.plannedAt(),
                 entry.edit(),
