@@ -311,8 +311,8 @@ public interface Workers<S> {
      * this method waits for the store, whatever {@code dispatch.store.acknowledge} says.
      *
      * <p>A running attempt is interrupted, as by {@link #terminate}, and its thread has the state until it returns. A
-     * waiting {@link #call} fails. The name is free afterwards, and a new worker of that name handles old idempotency
-     * keys again.
+     * waiting {@link #call} fails. A {@link #watch} drops its last value with its next poll. The name is free
+     * afterwards, and a new worker of that name handles old idempotency keys again.
      *
      * <p>Stop sending to the worker first. A later message can create it again by {@link Receiver#initial}, or become a
      * dead letter. So can a transaction or another worker's turn that is not stored yet. A change that overlaps this

@@ -72,7 +72,7 @@ final class SimulatedCustomers {
         boolean isKnown = call(instance, workers -> workers.enlist(name, world.workers.first(instance, role)));
         for (int left = world.random.nextInt(6); left > 0 && isKnown; left--) {
             isKnown = call(instance, workers -> change(instance, workers, name));
-            instance.sleep(world.random.nextInt(2) * world.random.nextInt(300));
+            instance.sleep(world.random.nextBoolean() ? 0 : world.random.nextInt(300));
         }
         world.log("%s erases %s", instance, name);
         boolean isFirstTry = call(instance, workers -> workers.erase(name));
@@ -145,7 +145,7 @@ final class SimulatedCustomers {
 
     /** Takes a turn or handles a message. Its follow-up would bring the worker back if it survived the erasure. */
     State take(SimulatedInstance instance, State state, @Nullable Payload message, Turn turn) {
-        instance.sleep(world.random.nextInt(2) * world.random.nextInt(500));
+        instance.sleep(world.random.nextBoolean() ? 0 : world.random.nextInt(500));
         if (message != null && message.number() == REJECTED) {
             throw new MessageRejectedException("Not welcome");
         }

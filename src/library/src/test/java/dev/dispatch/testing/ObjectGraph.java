@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
-/** Searches the objects of Dispatch that a root can reach, through their fields, arrays and collections. */
+/** Searches the objects of Dispatch that some roots can reach, through their fields, arrays and collections. */
 public final class ObjectGraph {
     private final String text;
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -26,10 +26,10 @@ public final class ObjectGraph {
         this.text = text;
     }
 
-    /** The paths of fields to each string or byte array that contains a text. */
-    public static List<String> pathsTo(String text, Object root) {
+    /** The paths of fields to each string or byte array that contains a text. A path begins with its first root. */
+    public static List<String> pathsTo(String text, List<Object> roots) {
         ObjectGraph graph = new ObjectGraph(text);
-        graph.visit(root, root.getClass().getSimpleName());
+        roots.forEach(root -> graph.visit(root, root.getClass().getSimpleName()));
         return graph.paths;
     }
 

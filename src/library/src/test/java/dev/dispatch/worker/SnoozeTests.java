@@ -20,10 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SnoozeTests {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Consumer<Turn> SNOOZE = turn -> turn.snooze(MINUTE);
-    private static final Consumer<Turn> FAIL = turn -> {
-        turn.retryAfter(MINUTE);
-        throw new IllegalStateException("Out of order");
-    };
 
     record Note(String text) implements WorkerMessage<String> {}
 
@@ -64,6 +60,11 @@ class SnoozeTests {
         }
         script.remove().accept(turn);
         return afterScript;
+    }
+
+    private static void fail(Turn turn) {
+        turn.retryAfter(MINUTE);
+        throw new IllegalStateException("Out of order");
     }
 
     private void enlist(Schedule first) {
@@ -116,7 +117,7 @@ class SnoozeTests {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void snoozeNeitherAddsToTheFailuresNorResetsThem(boolean isMessage) {
-        script.addAll(List.of(SNOOZE, FAIL, SNOOZE, FAIL));
+        script.addAll(List.of(SNOOZE, SnoozeTests::fail, SNOOZE, SnoozeTests::fail));
         enlist(isMessage ? Schedule.never() : Schedule.once());
         if (isMessage) {
             notes.send("Ada", new Note("a"));

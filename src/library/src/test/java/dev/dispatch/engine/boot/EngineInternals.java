@@ -135,6 +135,7 @@ public final class EngineInternals {
     }
 
     /** Where the engine of an instance, or any of its rosters and backups, has a text. */
+    @SuppressWarnings("rawtypes") // as Hazelcast declares its records
     public static List<String> pathsTo(String text, ApplicationContext application) {
         List<Object> roots = new ArrayList<>(List.of(engine(application)));
         MapService maps = ((HazelcastInstanceProxy) member(application))

@@ -13,7 +13,6 @@ import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.MessageFailedException;
 import dev.dispatch.worker.Receiver;
-import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
@@ -21,10 +20,9 @@ import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.file.Path;
 import java.util.ConcurrentModificationException;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -120,7 +118,7 @@ class ErasureTests {
 
         assertThat(tablesWithMarker(store)).isEmpty();
         assertThat(TABLES).allSatisfy(table -> assertThat(names(store, table)).doesNotContain(ADA));
-        assertThat(memoryWithMarker()).isEmpty();
+        assertNoMemoryHasMarker();
         assertThat(customers.find(ADA)).isEmpty();
         assertThat(customers.findEnded(ADA)).isEmpty();
         assertThat(names(store, "dispatch_workers")).containsExactly("Bob");
@@ -142,11 +140,12 @@ class ErasureTests {
             customers.call(sender, new Mail("", Effect.GOES_TO_ADA, null)); // waits for room in the mailbox
         }
         assertThat(dispatch.instances())
-                .allSatisfy(each -> assertThat(memoryWithMarker(each)).isNotEmpty());
+                .allSatisfy(
+                        each -> assertThat(memoryWithMarker(each)).anyMatch(path -> path.startsWith("WorkerRoster")));
 
         otherThanOwner(customers).erase(ADA);
 
-        assertThat(memoryWithMarker()).isEmpty();
+        assertNoMemoryHasMarker();
         assertThat(customers.find(ADA)).isEmpty();
         assertThat(customers.findEnded(ADA)).isEmpty();
     }
@@ -165,7 +164,7 @@ class ErasureTests {
         otherThanOwner(customers).erase(ADA);
 
         assertThat(tablesWithMarker(store)).isEmpty();
-        assertThat(memoryWithMarker()).isEmpty();
+        assertNoMemoryHasMarker();
         dispatch.instances().forEach(EngineInternals::crash);
         assertThat(tablesWithMarker(store)).isEmpty();
     }
@@ -174,12 +173,12 @@ class ErasureTests {
     void resultOfARunningTurnLeavesNothingAndItsCallerFails() {
         DataSource pool = dispatch.pool(dispatch.memoryDatabase());
         Workers<Customer> customers = start(shop().storingIn(pool));
-        AtomicReference<Optional<Status<Customer>>> watched = new AtomicReference<>(Optional.empty());
-        var _ = customers.watch(ADA, watched::set);
+        AtomicBoolean isWatched = new AtomicBoolean();
+        var _ = customers.watch(ADA, found -> isWatched.set(found.isPresent()));
         customers.enlist(ADA, new Customer(MARKER));
         var call = CompletableFuture.supplyAsync(
                 () -> customers.call(ADA, new Mail(Effect.BLOCKS)), Thread::startVirtualThread);
-        await().until(() -> gate.hasQueuedThreads() && watched.get().isPresent());
+        await().until(() -> gate.hasQueuedThreads() && isWatched.get());
 
         try {
             customers.erase(ADA);
@@ -187,7 +186,7 @@ class ErasureTests {
                     .cause()
                     .isInstanceOf(MessageFailedException.class)
                     .hasMessageContaining("erased");
-            await().until(() -> watched.get().isEmpty());
+            await().untilFalse(isWatched);
             customers.enlist(ADA, new Customer("new@example.org"));
         } finally {
             gate.release();
@@ -199,7 +198,7 @@ class ErasureTests {
                         .email())
                 .isEqualTo("next@example.org");
         assertThat(tablesWithMarker(new JdbcTemplate(pool))).isEmpty();
-        await().untilAsserted(() -> assertThat(memoryWithMarker()).isEmpty());
+        assertNoMemoryHasMarker();
     }
 
     @Test
@@ -225,7 +224,7 @@ class ErasureTests {
         customers.erase(ADA);
 
         assertThat(tablesWithMarker(store)).isEmpty();
-        assertThat(memoryWithMarker()).isEmpty();
+        assertNoMemoryHasMarker();
         assertThat(customers.findEnded(ADA)).isEmpty();
     }
 
@@ -280,6 +279,12 @@ class ErasureTests {
                 })
                 .toString()
                 .contains(MARKER);
+    }
+
+    /** Rosters drop their data at once. Elsewhere, the answer to an earlier request may still be under way. */
+    private void assertNoMemoryHasMarker() {
+        assertThat(memoryWithMarker()).noneMatch(path -> path.startsWith("WorkerRoster"));
+        await().untilAsserted(() -> assertThat(memoryWithMarker()).isEmpty());
     }
 
     private List<String> memoryWithMarker() {
