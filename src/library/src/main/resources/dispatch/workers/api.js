@@ -86,7 +86,7 @@ async function call(path, options) {
   const offset = Date.parse(answer.headers.get("Date")) + 500 - Date.now();
   clockOffset = Math.abs(offset) > 2_000 ? offset : 0;
   const body = parse(text, path.startsWith("workers/"));
-  if ((answer.ok && body) || answer.status === 202) return body;
+  if ((answer.ok && body) || answer.status === 202 || answer.status === 204) return body;
   const fallback = answer.status === 403
     ? "The application denies this. Reload the page if your login has changed"
     : `The instance answered with status ${answer.status}`;

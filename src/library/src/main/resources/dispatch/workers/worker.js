@@ -1,6 +1,6 @@
 // The page of a worker, living or ended
-import { showActions } from "./actions.js";
-import { get, kindUrl, pathOf } from "./api.js";
+import { perform, showActions } from "./actions.js";
+import { get, kindUrl, pathOf, post } from "./api.js";
 import { $, reconcile, write } from "./dom.js";
 import { stateEditor } from "./editor.js";
 import { messageList } from "./messages.js";
@@ -25,6 +25,8 @@ export function workerPage(kindName, name, refresh) {
       gaveUp: worker.gaveUp,
       allows: (action) => action === "terminate" || worker.paused === (action === "resume"),
     }, refresh);
+    // Also without a worker, because dead letters and idempotency keys can outlive it
+    $("#erase").hidden = kind.recurring;
     if (!worker) return;
     $("#state-card").hidden = kind.recurring;
     showDetails(kind, worker);
@@ -46,7 +48,14 @@ export function workerPage(kindName, name, refresh) {
     $("#same-cause").href = kindUrl(kindName, { status: "failing", cause: lastFailure.cause });
   }
 
-  $("#heading").append($("#actions"));
+  $("#erase").before($("#actions"));
+  $("#erase").onclick = () => perform({
+    verb: "Erase",
+    description: `“${name}”`,
+    consequence: "This ends the worker, and deletes its state, attempts, messages, dead letters and idempotency keys. Logs, backups and the messages that it has sent stay. This cannot be undone.",
+    subjects: "data",
+    send: () => post(`${pathOf(kindName)}/erase`, { name }).then(() => [`Erased “${name}”.`, ""]),
+  }).then(refresh);
   $("#worker").after($("#dead-letters")); // not inside, because dead letters can outlive their worker
   const path = pathOf(kindName, name);
   return async (kind) => {

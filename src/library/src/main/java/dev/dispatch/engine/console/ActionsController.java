@@ -158,6 +158,24 @@ record ActionsController(KindLookup kinds) {
         }
     }
 
+    /** Calls {@code Workers.erase} for the body {@code {"name": "Ada"}}. Answers 204, also if nothing was kept. */
+    ServerResponse erase(ServerRequest request) throws IOException {
+        Http.parameters(request);
+        KindClient<?> kind = kinds.of(request);
+        JsonNode body = Http.body(request, MAX_BODY_BYTES);
+        Assert.isTrue(body.size() == 1 && body.path("name").isString(), "The body must be {\"name\": \"…\"}");
+        String name = WorkerName.requireUnchanged(body.get("name").stringValue());
+        String change = "erased the worker of %s whose name has the SHA-256 %s".formatted(kind.kind().name(), AuditLog.hash(name));
+        try {
+            kind.bean().erase(name);
+        } catch (WorkersUnavailableException e) {
+            AuditLog.log(request, "may have " + change);
+            throw e;
+        }
+        AuditLog.log(request, change);
+        return ServerResponse.noContent().build();
+    }
+
     /** Replaces a state, unless it has changed since the person read it. */
     ServerResponse edit(ServerRequest request) throws IOException {
         Http.parameters(request);

@@ -3,7 +3,11 @@ package dev.dispatch.engine.console;
 import dev.dispatch.engine.model.roster.WorkerSearch;
 import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.worker.Workers;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.Principal;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -38,6 +42,15 @@ final class AuditLog {
                 + (filter == null || filter.cause() == 0 ? "" : " with the cause " + KindLookup.id(filter.cause()))
                 + (search.isEmpty() ? "" : " matching '" + search + "'")
                 + (filter != null && filter.readsStates() ? " with a given text in their state" : "");
+    }
+
+    /** Stands for the name of an erased worker, because a name can be personal data too. */
+    static String hash(String name) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Each JDK must have SHA-256", e);
+        }
     }
 
     /** Logs a change, such as "paused 3 of mails", with the user and the address of the request. */

@@ -114,6 +114,7 @@ public record ConsoleRoutes(
                 .DELETE(kind + "/", actions::terminate)
                 .POST(kind + "/{action:run|retry|pause|resume|terminate}", actions::applyAction)
                 .POST(kind + "/edit", actions::edit)
+                .POST(kind + "/erase", actions::erase)
                 .route(path(root + "/api/**"), Http::noRoute)
                 .filter(this::guard)
                 .build();

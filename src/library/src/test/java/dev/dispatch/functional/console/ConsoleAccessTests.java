@@ -92,7 +92,9 @@ class ConsoleAccessTests {
         "POST, kinds/mails/dead-letters/discard",
         "POST, kinds/mails/messages/retry",
         "POST, workers/mails/terminate",
+        "POST, workers/mails/retry",
         "POST, workers/mails/edit",
+        "POST, workers/mails/erase",
         "DELETE, workers/mails",
         "DELETE, workers/mails/Ada"
     })

@@ -40,6 +40,7 @@ import java.sql.Statement;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -623,7 +624,7 @@ class ConsoleBrowserTests {
             // A request of the second click would still be under way, or answered
             assertThat(browser.find("#outcome").getText()).startsWith("Scheduled a turn");
             assertThat(browser.run(
-                            "return performance.getEntries().filter((each) => each.name.endsWith('/run')).length"))
+                            "return performance.getEntries().filter((each) => each.name.includes('/run?')).length"))
                     .isEqualTo(1L);
         }
     }
@@ -713,7 +714,7 @@ class ConsoleBrowserTests {
             assertThat(wallets.find("Ada").orElseThrow().state().notes()).containsExactly("<b>first</b>");
 
             browser.show(CONSOLE + "/workers/recurring/audit").awaitText("#status", "Last run failed");
-            assertThat(browser.shows("#edit, [data-action=terminate]")).isFalse();
+            assertThat(browser.shows("#edit, #erase, [data-action=terminate]")).isFalse();
         }
     }
 
@@ -815,6 +816,29 @@ class ConsoleBrowserTests {
             assertThat(browser.shows("#actions, #edit")).isFalse();
 
             browser.show(CONSOLE + "/workers/devices/Nobody").awaitText("#missing", "There is no such worker");
+        }
+    }
+
+    @Test
+    void eraseRemovesALivingOrAnEndedWorkerAfterAConfirmation() {
+        enlist("a/b", "Gus");
+        devices.terminate("Gus");
+        try (Browser browser = open("/workers/devices/?name=a/b")) {
+            browser.click("#erase:not([hidden])");
+            browser.awaitText("#question", "Erase “a/b”?");
+            browser.click("dialog [autofocus]");
+            assertThat(devices.find("a/b")).isPresent();
+            browser.click("#erase");
+            browser.click("#confirm");
+            browser.awaitText("#outcome", "Erased “a/b”.");
+            browser.awaitText("#missing", "There is no such worker");
+
+            browser.show(CONSOLE + "/workers/devices/Gus").awaitText("#status", "Terminated");
+            assertFitsAPhone(browser);
+            browser.click("#erase");
+            browser.click("#confirm");
+            browser.awaitText("#missing", "There is no such worker");
+            assertThat(Stream.of("a/b", "Gus").map(devices::findEnded)).allMatch(Optional::isEmpty);
         }
     }
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -195,6 +196,34 @@ class MessagesApiTests {
         assertThat(values(DEAD + "?search=KNOW", "name")).containsExactly("Unknown");
         assertChanges(DEAD + "/discard", Map.of("search", "dan"), 0, 0);
         assertChanges(DEAD + "/discard", Map.of("search", "KNOW"), 1, 0);
+    }
+
+    @Test
+    void eraseRemovesAWorkerAndLogsOnlyAHashOfItsName(CapturedOutput log) {
+        send("Grace", "kept");
+        awaitNotes("Grace", "kept");
+        reject("Grace", "refused");
+        int before = log.length();
+
+        assertThat(post("workers/wallets/erase", Map.of("name", "Grace"))).hasStatus(204);
+
+        assertThat(call("workers/wallets/Grace?ended=true")).hasStatus(404);
+        assertThat(values(DEAD, "name")).isEmpty();
+        assertThat(log.toString().substring(before).lines().filter(line -> line.contains("Console: ")))
+                .singleElement()
+                .asString()
+                .endsWith("ada (127.0.0.1) erased the worker of wallets whose name has the SHA-256 f2465f78e06e9352f9f851e5268a84a24fcb51ffef792fca1196e5d9c2c9559b");
+        assertThat(post("workers/wallets/erase", Map.of("name", "Grace"))).hasStatus(204);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{}", "[]", "{\"all\": true}", "{\"name\": 7}", "{\"name\": \"Ada\", \"all\": true}", "{\"name\": \" Ada\"}"})
+    void eraseTakesExactlyOneName(String body) {
+        wallets.enlist("Ada", Wallet.EMPTY);
+
+        assertThat(post("workers/wallets/erase", JsonMapper.shared().readTree(body))).hasStatus(400);
+
+        assertThat(wallets.find("Ada")).isPresent();
     }
 
     @Test
