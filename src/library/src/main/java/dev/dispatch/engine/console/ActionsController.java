@@ -165,7 +165,8 @@ record ActionsController(KindLookup kinds) {
         JsonNode body = Http.body(request, MAX_BODY_BYTES);
         Assert.isTrue(body.size() == 1 && body.path("name").isString(), "The body must be {\"name\": \"…\"}");
         String name = WorkerName.requireUnchanged(body.get("name").stringValue());
-        String change = "erased the worker of %s whose name has the SHA-256 %s".formatted(kind.kind().name(), AuditLog.hash(name));
+        String change = "erased the worker of %s whose name has the SHA-256 %s"
+                .formatted(kind.kind().name(), AuditLog.hash(name));
         try {
             kind.bean().erase(name);
         } catch (WorkersUnavailableException e) {

@@ -47,7 +47,8 @@ final class AuditLog {
     /** Stands for the name of an erased worker, because a name can be personal data too. */
     static String hash(String name) {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8)));
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("Each JDK must have SHA-256", e);
         }

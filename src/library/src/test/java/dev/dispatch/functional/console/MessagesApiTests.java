@@ -212,16 +212,26 @@ class MessagesApiTests {
         assertThat(log.toString().substring(before).lines().filter(line -> line.contains("Console: ")))
                 .singleElement()
                 .asString()
-                .endsWith("ada (127.0.0.1) erased the worker of wallets whose name has the SHA-256 f2465f78e06e9352f9f851e5268a84a24fcb51ffef792fca1196e5d9c2c9559b");
+                .endsWith(
+                        "ada (127.0.0.1) erased the worker of wallets whose name has the SHA-256 f2465f78e06e9352f9f851e5268a84a24fcb51ffef792fca1196e5d9c2c9559b");
         assertThat(post("workers/wallets/erase", Map.of("name", "Grace"))).hasStatus(204);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{}", "[]", "{\"all\": true}", "{\"name\": 7}", "{\"name\": \"Ada\", \"all\": true}", "{\"name\": \" Ada\"}"})
+    @ValueSource(
+            strings = {
+                "{}",
+                "[]",
+                "{\"all\": true}",
+                "{\"name\": 7}",
+                "{\"name\": \"Ada\", \"all\": true}",
+                "{\"name\": \" Ada\"}"
+            })
     void eraseTakesExactlyOneName(String body) {
         wallets.enlist("Ada", Wallet.EMPTY);
 
-        assertThat(post("workers/wallets/erase", JsonMapper.shared().readTree(body))).hasStatus(400);
+        assertThat(post("workers/wallets/erase", JsonMapper.shared().readTree(body)))
+                .hasStatus(400);
 
         assertThat(wallets.find("Ada")).isPresent();
     }
