@@ -20,8 +20,8 @@ record AttemptsColumn(
         int crashes,
         @Nullable Attempt running,
         @Nullable History history) {
-    private static final Pattern HEAD =
-            Pattern.compile("(RUN\t(?<addsTurn>true|false)\t(?<retries>\\d{1,9})(?<isDue>\tDUE)?\n)?"
+    private static final Pattern HEAD = Pattern.compile(
+            "(RUN\t(?<addsTurn>true|false)\t(?<retries>\\d{1,9})(?<isDue>\tDUE)?(\tSNOOZED\t(?<snoozed>-?\\d{1,18}))?\n)?"
                     + "(CRASHES\t(?<crashes>\\d{1,9})\n)?"
                     + "(RUNNING\t(?<instance>.*)\t(?<dueAt>-?\\d+)\t(?<since>-?\\d+)\t(?<isReceiving>true|false)\n)?");
 
@@ -35,7 +35,8 @@ record AttemptsColumn(
                         head.group("isDue") != null,
                         Boolean.parseBoolean(head.group("addsTurn")),
                         false,
-                        Integer.parseInt(head.group("retries")));
+                        Integer.parseInt(head.group("retries")),
+                        head.group("snoozed") == null ? ManualRuns.NOT_SNOOZED : Long.parseLong(head.group("snoozed")));
         Attempt running = head.group("instance") == null
                 ? null
                 : Attempt.stored(
@@ -51,7 +52,12 @@ record AttemptsColumn(
     String write() {
         String head = (runs.equals(ManualRuns.NONE)
                         ? ""
-                        : line("RUN", runs.addsTurn(), runs.earlyRetries() + (runs.isDue() ? "\tDUE" : "")))
+                        : line(
+                                "RUN",
+                                runs.addsTurn(),
+                                runs.earlyRetries()
+                                        + (runs.isDue() ? "\tDUE" : "")
+                                        + (runs.isSnoozed() ? "\tSNOOZED\t" + runs.snoozedDueAt() : "")))
                 + (crashes == 0 ? "" : line("CRASHES", crashes))
                 + (running == null
                         ? ""

@@ -14,11 +14,11 @@ class AttemptsColumnTests {
     @Test
     void manualRunsAndCrashesComeBackWithOrWithoutAHistory() {
         for (AttemptsColumn column : List.of(
-                new AttemptsColumn(new ManualRuns(false, true, false, 0), 0, null, null),
+                new AttemptsColumn(new ManualRuns(false, true, false, 0, ManualRuns.NOT_SNOOZED), 0, null, null),
                 new AttemptsColumn(
                         ManualRuns.NONE, 2, WorkerEntry.Attempt.stored("web-1", Long.MAX_VALUE, 5, true), null),
                 new AttemptsColumn(
-                        new ManualRuns(true, false, false, 15),
+                        new ManualRuns(true, false, false, 15, 1_500),
                         1,
                         WorkerEntry.Attempt.stored("", -1, 5, false),
                         FAILED))) {
