@@ -78,6 +78,16 @@ class SiteWatchPageTests {
     }
 
     @Test
+    void pageFitsAPhone() {
+        sites.add("Storefront_of_the_northern_region");
+        browser.awaitText("tbody", "Storefront");
+
+        browser.resize(320, 640);
+
+        assertThat(browser.run("return document.documentElement.scrollWidth")).isEqualTo(320L);
+    }
+
+    @Test
     void refreshKeepsTheFocus() {
         browser.find("[data-name=Mail] button").sendKeys("x");
 
