@@ -54,6 +54,7 @@ export function stateEditor(kindName, name, refresh) {
     enable($("#save"), false);
     $("#draft").readOnly = true;
     showRefusal("", false);
+    report(""); // "Saved" must not stand beside the refusal of the next draft
     try {
       await post(`${pathOf(kindName)}/edit`, { name, revision: (overwrites() ? worker : draft).revision, state });
       report("Saved the state.", "success");

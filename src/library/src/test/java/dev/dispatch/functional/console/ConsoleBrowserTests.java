@@ -870,6 +870,13 @@ class ConsoleBrowserTests {
             browser.click("#save");
             browser.awaitText("#outcome", "Saved");
             assertThat(devices.find("Ada").map(Status::state)).contains(new Device("10.0.0.7", HUGE));
+
+            browser.awaitText("#state", "10.0.0.7");
+            browser.click("#edit");
+            replaceInDraft(browser, ",\n  \"poll_count\": " + HUGE, "");
+            browser.click("#save");
+            browser.awaitText("#refusal", "Not saved");
+            browser.find("#outcome:empty");
         }
     }
 
