@@ -24,8 +24,10 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>A message waits until the next {@link #pass}, for which {@code Duration.ZERO} is enough. {@code call} does that by
  * itself, so it also runs whatever else is due. It throws at once where it would have to wait.
  *
- * <p>The listeners of {@link #watch} also wait for {@code pass}, which runs them at its start and after each turn or
- * message.
+ * <p>{@link #step} takes one turn while the time stands still, and {@link #jump} lets time pass without turns.
+ *
+ * <p>The listeners of {@link #watch} wait for {@code pass} or {@code step}, which run them at their start and after
+ * each turn or message.
  */
 public final class TestWorkers<S> extends KindWorkers<S> {
     private final ManualRoster<S> roster;
@@ -99,5 +101,26 @@ public final class TestWorkers<S> extends KindWorkers<S> {
      */
     public void pass(Duration time) {
         roster.clock().pass(time);
+    }
+
+    /**
+     * Advances the clock without running anything, as in an outage of all instances. The overdue turns and messages of
+     * all kinds wait for the next {@link #pass} or {@link #step}.
+     *
+     * @throws IllegalArgumentException if the time is negative
+     */
+    public void jump(Duration time) {
+        roster.clock().jump(time);
+    }
+
+    /**
+     * Runs one attempt of the turn or message of this kind that has been due for longest. The clock stands still. Other
+     * kinds get the changes of {@link #afterTurn}, but run nothing, so a test can choose the order of the kinds.
+     *
+     * @return false if nothing of this kind is due
+     * @throws AssertionError if an assertion fails in the turn or a listener
+     */
+    public boolean step() {
+        return roster.clock().step(roster);
     }
 }

@@ -14,6 +14,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.Assert;
 
 /** The clock of a test, which moves only when the test says so. Runs the turns of its rosters in the calling thread. */
 public final class ManualClock {
@@ -30,7 +31,7 @@ public final class ManualClock {
         rosters.add(roster);
     }
 
-    /** Makes {@link #pass} run the listeners of a kind. */
+    /** Makes {@link #pass} and {@link #step} run the listeners of a kind. */
     public void add(Watches ofKind) {
         watches.add(ofKind);
     }
@@ -71,24 +72,38 @@ public final class ManualClock {
     /** Advances the clock, and runs each due turn at its deadline. */
     public void pass(Duration time) {
         long end = Timing.ceilMillis(now().plus(time));
-        deliverFollowUps(); // the test may have made room in a mailbox
-        watches.forEach(Watches::readNow);
+        propagateChanges(); // the test may have made room in a mailbox
         for (long next = nextDueAt(); next <= end; next = nextDueAt()) {
             now = Math.max(now().toEpochMilli(), next);
-            rosters.forEach(ManualRoster::takeDueTurns);
-            deliverFollowUps();
-            watches.forEach(Watches::readNow);
+            rosters.forEach(roster -> roster.takeDueTurns(Integer.MAX_VALUE));
+            propagateChanges();
         }
         now = end;
     }
 
-    private void deliverFollowUps() {
+    /** Advances the clock, and runs nothing. */
+    public void jump(Duration time) {
+        Assert.isTrue(!time.isNegative(), () -> "The time of a jump must not be negative, but is " + time);
+        now = Timing.ceilMillis(now().plus(time));
+    }
+
+    /** Runs the oldest due turn or message of a roster, and returns false if none is due. */
+    public boolean step(ManualRoster<?> roster) {
+        propagateChanges();
+        boolean hasRun = roster.takeDueTurns(1);
+        propagateChanges();
+        return hasRun;
+    }
+
+    /** Delivers the follow-ups of all kinds, and then runs the listeners of their watches. */
+    private void propagateChanges() {
         for (ManualRoster<?> roster : rosters) {
             FollowUpDelivery.Progress progress;
             do {
                 progress = followUps.deliver(new RosterId(roster.kind().name(), ManualRoster.KEY));
             } while (progress == FollowUpDelivery.Progress.ADVANCED);
         }
+        watches.forEach(Watches::readNow);
     }
 
     private long nextDueAt() {

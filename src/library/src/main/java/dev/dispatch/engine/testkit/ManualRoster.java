@@ -134,8 +134,9 @@ public final class ManualRoster<S> implements KindConnection<S> {
         return isTakingTurns;
     }
 
-    void takeDueTurns() {
-        Exchange.Answer begun = exchange(Integer.MAX_VALUE, List.of());
+    /** Runs up to {@code limit} due turns and messages, and returns whether it has run any. */
+    boolean takeDueTurns(int limit) {
+        Exchange.Answer begun = exchange(limit, List.of());
         isTakingTurns = true;
         List<InlineTurn> turns = InlineTurn.runAll(kind, begun.due(), withdrawn, clock::now);
         isTakingTurns = false;
@@ -146,6 +147,7 @@ public final class ManualRoster<S> implements KindConnection<S> {
         listener.on(kind.name(), KEY, begun.events());
         listener.on(kind.name(), KEY, ended.events());
         turns.forEach(ManualRoster::rethrowFailedAssertion);
+        return !turns.isEmpty();
     }
 
     private static void rethrowFailedAssertion(InlineTurn turn) {
