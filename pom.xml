@@ -217,6 +217,13 @@
                 <version>${spotless-maven-plugin.version}</version>
                 <configuration>
                     <java>
+                        <includes>
+                            <!-- Of the project, because the examples are not among its modules -->
+                            <include>examples/*/src/**/*.java</include>
+                            <!-- Of each module -->
+                            <include>src/main/java/**/*.java</include>
+                            <include>src/test/java/**/*.java</include>
+                        </includes>
                         <palantirJavaFormat>
                             <version>${palantir-java-format.version}</version>
                             <formatJavadoc>true</formatJavadoc>

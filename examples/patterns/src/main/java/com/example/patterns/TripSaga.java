@@ -10,9 +10,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
 
-/**
- * A saga: books a flight, a hotel and a car, or cancels them in reverse order.
- */
+/** A saga: books a flight, a hotel and a car, or cancels them in reverse order. */
 @Component
 @Kind("trips")
 class TripSaga implements Worker<TripSaga.Trip> {
