@@ -85,6 +85,11 @@ class PatternsController {
         enlist(audits, name, Audit.of(pages));
     }
 
+    @PostMapping("/audits/{name}/cancel")
+    Audit cancelAudit(@PathVariable String name) {
+        return audits.call(name, new LongTask.Cancel());
+    }
+
     @GetMapping("/{kind:tenants|batches|trips|reminders|audits}/{name}")
     Object find(@PathVariable String kind, @PathVariable String name) {
         Map<String, Workers<?>> kinds = Map.of(

@@ -28,11 +28,33 @@ class LongTaskTests {
         audits.enlist("2026", Audit.of(10));
 
         audits.pass(Duration.ZERO);
-        assertThat(audits.find("2026").orElseThrow().state()).isEqualTo(new Audit(10, 7, 700));
+        assertThat(audits.find("2026").orElseThrow().state()).isEqualTo(new Audit(10, 7, 700, false));
 
         audits.pass(Duration.ofDays(365));
-        assertThat(audits.find("2026").orElseThrow().state()).isEqualTo(new Audit(10, 10, 905));
+        assertThat(audits.find("2026").orElseThrow().state()).isEqualTo(new Audit(10, 10, 905, false));
         verify(ledger, times(11)).centsOnPage(any(), anyInt());
+    }
+
+    @Test
+    void cancelStopsTheAuditHalfway() throws Exception {
+        when(ledger.centsOnPage(any(), anyInt())).thenReturn(100L);
+        audits.enlist("2026", Audit.of(4));
+        audits.step();
+        audits.step();
+
+        audits.send("2026", new LongTask.Cancel());
+        audits.pass(Duration.ofDays(1));
+
+        assertThat(audits.find("2026").orElseThrow().state()).isEqualTo(new Audit(4, 2, 200, true));
+        verify(ledger, times(2)).centsOnPage(any(), anyInt());
+    }
+
+    @Test
+    void lateCancelLeavesTheResult() {
+        audits.enlist("2026", Audit.of(4));
+        audits.pass(Duration.ZERO);
+
+        assertThat(audits.call("2026", new LongTask.Cancel())).isEqualTo(new Audit(4, 4, 0, false));
     }
 
     @Test
