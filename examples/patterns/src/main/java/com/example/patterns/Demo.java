@@ -3,6 +3,8 @@ package com.example.patterns;
 import com.example.patterns.BatchJoin.Batch;
 import com.example.patterns.DelayedMessage.Reminder;
 import com.example.patterns.LongTask.Audit;
+import com.example.patterns.RequestReply.Order;
+import com.example.patterns.RequestReply.Stock;
 import com.example.patterns.TenantLimit.Tenant;
 import com.example.patterns.TripSaga.Trip;
 import dev.dispatch.worker.OnCommit;
@@ -34,7 +36,10 @@ class Demo {
             Workers<Batch> batches,
             Workers<Trip> trips,
             Workers<Reminder> reminders,
-            Workers<Audit> audits) {
+            Workers<Audit> audits,
+            Workers<Order> orders,
+            Workers<Stock> stocks,
+            FarReminders farReminders) {
         return (round, turn) -> {
             for (int i = 0; i < 40; i++) {
                 tenants.afterTurn(turn).send("Acme", new TenantLimit.Request(turn.id() + i, "orders-" + i));
@@ -47,6 +52,11 @@ class Demo {
                     Reminder.of("Alice", "Your cart is waiting", turn.dueAt().plus(INTERVAL));
             rotate(reminders.afterTurn(turn), "cart-", round, reminder);
             rotate(audits.afterTurn(turn), "ledger-", round, Audit.of(60));
+            stocks.afterTurn(turn).send("tea", new RequestReply.Restock(turn.id(), 5));
+            orders.afterTurn(turn).send("small-" + round.number(), new RequestReply.Place("tea", 5));
+            orders.afterTurn(turn).send("large-" + round.number(), new RequestReply.Place("tea", 1000));
+            farReminders.add(
+                    -round.number(), "Bob", "Your trial ends", turn.dueAt().plus(INTERVAL.multipliedBy(3)));
             turn.next(INTERVAL);
             return new Round(round.number() + 1);
         };

@@ -54,6 +54,8 @@ final class PatternsCluster implements AutoCloseable {
                             "patterns/target/patterns.jar",
                             "--server.port=" + (port + i),
                             "--patterns.latency=300ms",
+                            "--far-reminders.horizon=3s",
+                            "--far-reminders.every=1s",
                             "--dispatch.cluster.name=" + folder.getFileName(),
                             // So that a busy machine does not count as frozen
                             "--dispatch.cluster.failure-detection=20s")));

@@ -31,6 +31,8 @@ class PatternsIT {
     private static final int EXPORTS = 200;
     private static final int MAILS = 10_000;
     private static final int PAGES = 150;
+    private static final int UNITS = 1000;
+    private static final int LATE_ORDERS = 100;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     static Path folder;
@@ -41,11 +43,16 @@ class PatternsIT {
     private final List<String> trips = new ArrayList<>();
     private final Map<String, Instant> dueNotes = new HashMap<>();
     private final List<String> cancelledNotes = new ArrayList<>();
+    private final List<String> orders = new ArrayList<>();
+
+    /** All ids have the same length, because the search for an inbox also finds longer names. */
+    private int nextFarReminder = 100_000;
 
     @Test
     void patternsKeepTheirGuaranteesThroughKills() throws Exception {
         Maven.packageExample("patterns", folder);
         cluster.start();
+        letOrdersTimeOut();
         requestExports();
         cluster.post("/batches/news?size=" + MAILS);
         cluster.post("/audits/ledger?pages=" + PAGES);
@@ -55,6 +62,8 @@ class PatternsIT {
         int mails = cluster.served("mail news").size();
         patiently().until(() -> cluster.served("mail news").size() > mails + 500);
         startShortWork();
+        cluster.steer("stocks", "resume", "coffee");
+        order("tea");
         cluster.killAll();
         assertThat(cluster.served("report news"))
                 .as("a report before the last kill")
@@ -66,6 +75,32 @@ class PatternsIT {
         assertSagas();
         assertDelayedMessages();
         assertLongTask();
+        assertNoStockIsLost();
+        patiently()
+                .until(() -> cluster.get("/dispatch/api/workers/alarms")
+                        .get("content")
+                        .isEmpty());
+    }
+
+    /** The stock of coffee stays paused, so that a kill can meet its late replies. */
+    private void letOrdersTimeOut() {
+        for (String item : List.of("tea", "coffee")) {
+            patiently().untilAsserted(() -> cluster.post("/stocks/%s?delivery=1&units=%d".formatted(item, UNITS)));
+        }
+        cluster.steer("stocks", "pause", "coffee");
+        for (int i = 0; i < LATE_ORDERS; i++) {
+            order("coffee");
+        }
+        patiently()
+                .until(() -> orders.stream()
+                        .allMatch(name -> phaseOf("/orders/" + name).equals("TIMED_OUT")));
+    }
+
+    /** Repeats the request until it succeeds, so that the test knows all orders. */
+    private void order(String item) {
+        String name = item + "-" + orders.size();
+        patiently().untilAsserted(() -> cluster.post("/orders/%s?item=%s&units=1".formatted(name, item)));
+        orders.add(name);
     }
 
     /** Pauses Acme meanwhile, so that its backlog does not depend on the speed of the machine. */
@@ -83,7 +118,9 @@ class PatternsIT {
         cluster.post("/tenants/Bakery/exports?id=1&report=bread");
     }
 
-    /** Starts trips and reminders until the first trip cancels, so that a kill meets them in different steps. */
+    /**
+     * Starts trips, reminders and orders until the first trip cancels, so that a kill meets them in different steps.
+     */
     private void startShortWork() {
         int first = trips.size();
         patiently().until(() -> {
@@ -94,6 +131,9 @@ class PatternsIT {
             cluster.post("/carts/%d?user=Ada&remindAt=2099-01-01T00:00:00Z".formatted(trips.size()));
             cluster.post("/carts/%d/order".formatted(trips.size()));
             raceReminder("raced-" + name, trips.size() % 2 * 500);
+            changeFarReminders();
+            order("coffee");
+            order("tea");
             return phaseOf("/trips/" + trips.get(first)).startsWith("CANCEL");
         });
     }
@@ -120,6 +160,35 @@ class PatternsIT {
 
     private void remind(String name, Instant due) {
         cluster.post("/reminders/%s?user=%<s&text=Hello&at=%s".formatted(name, due));
+    }
+
+    /** The job runs each second, and looks 3 s ahead. */
+    private void changeFarReminders() {
+        Instant now = Instant.now();
+        dueNotes.put("far-" + remindFar(now.plusSeconds(5)), now.plusSeconds(5));
+        moveFarReminder(now.plusSeconds(3600), now.plusSeconds(1));
+        moveFarReminder(now.plusSeconds(2), now.plusSeconds(6));
+
+        Instant due = Instant.now().plusMillis(trips.size() % 2 * 500);
+        int raced = remindFar(due);
+        if (cluster.post("/far-reminders/%d/cancel".formatted(raced)).asBoolean()) {
+            cancelledNotes.add("far-" + raced);
+        } else {
+            dueNotes.put("far-" + raced, due);
+        }
+    }
+
+    private void moveFarReminder(Instant from, Instant to) {
+        int id = remindFar(from);
+        boolean moved =
+                cluster.post("/far-reminders/%d/move?to=%s".formatted(id, to)).asBoolean();
+        dueNotes.put("far-" + id, moved ? to : from);
+    }
+
+    private int remindFar(Instant due) {
+        int id = nextFarReminder++;
+        cluster.post("/far-reminders/%d?user=far-%<d&text=Hello&at=%s".formatted(id, due));
+        return id;
     }
 
     private void assertLimit() throws IOException {
@@ -206,6 +275,29 @@ class PatternsIT {
         assertThat(cluster.get("/audits/ledger").get("cents").asInt())
                 .isEqualTo(100 * IntStream.range(0, PAGES).sum());
         assertServed(cluster.served("read ledger"), IntStream.range(0, PAGES), KILLS);
+    }
+
+    private void assertNoStockIsLost() {
+        patiently()
+                .until(() -> cluster.get("/dispatch/api/workers/orders")
+                        .get("content")
+                        .isEmpty());
+        assertThat(orders).map(name -> phaseOf("/orders/" + name)).containsOnly("CONFIRMED", "TIMED_OUT");
+        assertThat(orders.subList(0, LATE_ORDERS))
+                .map(name -> phaseOf("/orders/" + name))
+                .containsOnly("TIMED_OUT");
+
+        for (String item : List.of("tea", "coffee")) {
+            long sold = orders.stream()
+                    .filter(name ->
+                            name.startsWith(item) && phaseOf("/orders/" + name).equals("CONFIRMED"))
+                    .count();
+            patiently()
+                    .untilAsserted(() -> assertThat(
+                                    cluster.get("/stocks/" + item).get("units").asLong())
+                            .as(item)
+                            .isEqualTo(UNITS - sold));
+        }
     }
 
     private static void assertServed(List<Served> requests, IntStream numbers, int maxRepeats) {
