@@ -105,7 +105,7 @@ record MessageBugs(WorkerSimulation world) {
                 given.token(),
                 given.turnKey(),
                 given.process(),
-                given.host(),
+                given.instance(),
                 given.dueAt(),
                 given.since(),
                 given.trace(),
@@ -171,7 +171,8 @@ record MessageBugs(WorkerSimulation world) {
                         messages,
                         removed,
                         bug == PlantedBug.KEY_IS_NOT_SAVED ? List.of() : mail.keys(),
-                        lacksFollowUps ? List.of() : mail.followUps()),
+                        lacksFollowUps ? List.of() : mail.followUps(),
+                        mail.erasures()),
                 checkpoint.acknowledgments());
     }
 }

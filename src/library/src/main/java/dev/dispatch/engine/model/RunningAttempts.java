@@ -107,7 +107,7 @@ final class RunningAttempts {
         if (entry == null || !result.belongsTo(entry.attempt())) {
             return;
         }
-        if (result.outcome() != TurnResult.Outcome.POSTPONED && !(entry.isReceiving() && result.isRejection())) {
+        if (!result.outcome().isPutOff() && !(entry.isReceiving() && result.isRejection())) {
             statistics.recordResult(result, now);
         }
         if (result.outcome() == TurnResult.Outcome.OUT_OF_MEMORY) {
@@ -226,7 +226,7 @@ final class RunningAttempts {
 
     /** Keeps track of the attempt of a worker that is being terminated. */
     void addOrphan(String name, Attempt attempt) {
-        orphans.put(name, attempt);
+        orphans.put(name, attempt.withoutContent()); // an erasure may follow
         turnLoop.withdraw(attempt);
     }
 
