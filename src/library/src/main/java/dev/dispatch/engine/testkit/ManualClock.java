@@ -36,6 +36,10 @@ public final class ManualClock {
         watches.add(ofKind);
     }
 
+    List<ManualRoster<?>> rosters() {
+        return rosters;
+    }
+
     /** Names a kind that has no bean. */
     String nextKindName() {
         return rosters.isEmpty() ? "test" : "test-" + (rosters.size() + 1);

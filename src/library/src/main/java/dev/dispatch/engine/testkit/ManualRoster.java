@@ -2,6 +2,7 @@ package dev.dispatch.engine.testkit;
 
 import dev.dispatch.engine.beans.ReceiverTypes;
 import dev.dispatch.engine.beans.WorkerEventPublisher;
+import dev.dispatch.engine.call.FollowUpDelivery;
 import dev.dispatch.engine.call.KindConnection;
 import dev.dispatch.engine.call.ReplyWaiter;
 import dev.dispatch.engine.cluster.LocatedWorker;
@@ -16,6 +17,7 @@ import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
@@ -126,6 +128,16 @@ public final class ManualRoster<S> implements KindConnection<S> {
         return Optional.ofNullable(ends.get(name)).filter(ended -> ended.endedAt() >= since);
     }
 
+    @Override
+    public List<UUID> dropWaitingChanges(WorkerId worker) {
+        return FollowUpDelivery.withdraw(clock.rosters(), worker);
+    }
+
+    @Override
+    public void dropLeftovers(WorkerId worker) {
+        ends.remove(worker.name());
+    }
+
     long nextDueAt() {
         return needsExchange ? clock.now().toEpochMilli() : roster.nextDueAt();
     }
@@ -197,7 +209,7 @@ public final class ManualRoster<S> implements KindConnection<S> {
         if (reply == null) {
             throw ReplyWaiter.noReply(
                     message,
-                    "the worker is paused or retries an earlier message, and the time of the test stands still",
+                    "the worker is paused, snoozes or retries an earlier message, and the time of the test stands still",
                     null);
         }
         roster.mail().claim(message.id(), reply.token());
