@@ -25,6 +25,9 @@ package dev.dispatch.worker;
  *
  * <p>To convert such values on purpose, give the field a converter or a deserializer with {@code @JsonDeserialize}. The
  * mapper can also {@linkplain Worker declare defaults} for unknown enum constants, and for null in a primitive.
+ *
+ * <p>If a field of type {@code Duration} or {@code Instant} had milliseconds before, add {@code @JsonFormat(without =
+ * READ_DATE_TIMESTAMPS_AS_NANOSECONDS)}. An enum reads a number if a {@code @JsonCreator} converts that number.
  */
 public final class UnreadableStateException extends IllegalStateException {
     private final String name;

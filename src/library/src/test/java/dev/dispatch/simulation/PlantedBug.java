@@ -80,7 +80,7 @@ enum PlantedBug {
     RECEIPT_IS_LOST(Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE, FaultScript.LATE_COMMITS, 1),
 
     /** The save of an erasure leaves the waiting rows of the outbox. */
-    ERASURE_KEEPS_OUTBOX(Invariant.ERASED_WORKER_IS_GONE, FaultScript.ERASURES, 1),
+    ERASURE_KEEPS_OUTBOX(Invariant.ERASED_WORKER_IS_GONE, FaultScript.ERASURES, 2),
     /** A roster forgets that it has accepted a send, and accepts a late copy too. */
     SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 30),
 

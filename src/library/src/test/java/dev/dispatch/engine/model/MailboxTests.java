@@ -372,7 +372,7 @@ class MailboxTests {
                 new TurnResult(
                         "Ada", attempt.token(), attempt.turnKey(), null, later, "", Outcome.SNOOZED, 0, null, 0, null));
 
-        roster.setTime(now + HOURS, 0);
+        roster.setTime(now + HOURS, now);
 
         assertThat(roster.nextDueAt()).isEqualTo(later.at() + HOURS);
     }

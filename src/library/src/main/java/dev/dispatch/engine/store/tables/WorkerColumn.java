@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * {@code stamp} are unused.
  *
  * <p>On PostgreSQL, an application may index a field, such as {@code ((state::jsonb ->> 'address'))}. Each save must
- * then update that index.
+ * then update that index. The option {@code fillfactor = 70} makes saves cheaper. Dispatch sets it only if it creates
+ * the table, so add {@code ALTER TABLE dispatch_workers SET (fillfactor = 70)} to migrations of your own.
  *
  * <p>Where {@code jsonb} refuses a character or a number, {@code state} has a substitute, and {@code exact_state} has
  * the original.
