@@ -30,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** {@code bin/cluster} as people use it, on ports 4900 to 4902, which must be free. */
 class ClusterLifecycleIT {
     private static final Duration START = Duration.ofMinutes(4);
-    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
     private static final int HEROES = 300;
     private static final int MEMBER_PORT = 5751;
 
@@ -181,6 +181,10 @@ class ClusterLifecycleIT {
         assertThat(scripts)
                 .extracting(script -> script.output().replace("Lost Metropolis", ""))
                 .noneMatch(output -> output.contains(" ERROR ") || output.contains("Lost "));
+
+        // The slower the machine, the more heroes the clients have created. Their turns would overload the next steps
+        assertThat(GOTHAM.send("DELETE", "/api/heroes?search=Before").statusCode())
+                .isEqualTo(200);
     }
 
     /** Leaves Capitol drained. */
@@ -248,7 +252,7 @@ class ClusterLifecycleIT {
 
         CreatingClients clients = new CreatingClients("Stored", ALL);
         try (clients) {
-            await().until(() -> clients.created().size() > 100);
+            await().atMost(START).until(() -> clients.created().size() > 100);
             centers.forEach(ProcessHandle::destroyForcibly);
         }
         assertThat(folder.resolve("tmp")).isEmptyDirectory();

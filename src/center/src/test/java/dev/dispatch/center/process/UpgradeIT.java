@@ -51,7 +51,7 @@ class UpgradeIT {
 
     @AfterEach
     void kill() {
-        cluster.kill();
+        cluster.without("DISPATCH_STORE").kill();
     }
 
     @Test
