@@ -1,6 +1,7 @@
 package dev.dispatch.center.feed;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Objects;
 import org.springframework.util.StringUtils;
@@ -20,6 +21,7 @@ public record AuditEntry(
         Instant at, String user, Action action, Outcome outcome, String subject, String address, String center) {
 
     public AuditEntry {
+        at = at.truncatedTo(ChronoUnit.MILLIS); // as it travels, so that a copy is equal
         outcome = Objects.requireNonNullElse(outcome, Outcome.UNKNOWN); // a newer center may know more
     }
 

@@ -39,8 +39,8 @@ public class AuditTrail implements AuditEventRepository {
 
     AuditTrail(HazelcastInstance hazelcast, InstantSource clock, TaskFailures tasks) {
         this.clock = clock;
-        this.changes = new EventLog<>(hazelcast, CHANGES, "audit", tasks);
-        this.failures = new EventLog<>(hazelcast, FAILURES, "audit", tasks);
+        this.changes = new EventLog<>(hazelcast, CHANGES, AuditEntry::at, "audit", tasks);
+        this.failures = new EventLog<>(hazelcast, FAILURES, AuditEntry::at, "audit", tasks);
     }
 
     /**
@@ -120,6 +120,12 @@ public class AuditTrail implements AuditEventRepository {
 
     private static String lowerCase(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    @EventListener
+    void on(SidesMerged event) {
+        var _ = changes.restore();
+        var _ = failures.restore();
     }
 
     @EventListener(ContextClosedEvent.class)

@@ -56,8 +56,8 @@ public class EventFeed {
     EventFeed(HazelcastInstance hazelcast, Centers centers, InstantSource clock, TaskFailures failures) {
         this.centers = centers;
         this.clock = clock;
-        this.heroEvents = new EventLog<>(hazelcast, HEROES, "feed", failures);
-        this.centerEvents = new EventLog<>(hazelcast, CENTERS, "feed", failures);
+        this.heroEvents = new EventLog<>(hazelcast, HEROES, FeedEvent::at, "feed", failures);
+        this.centerEvents = new EventLog<>(hazelcast, CENTERS, FeedEvent::at, "feed", failures);
     }
 
     /**
@@ -99,6 +99,12 @@ public class EventFeed {
         } else if (event.change() == InstanceChangedEvent.Change.LOST && centers.isOldest()) {
             addAbout(event.name(), CENTER_LOST, "was lost");
         }
+    }
+
+    @EventListener
+    void on(SidesMerged event) {
+        var _ = heroEvents.restore();
+        var _ = centerEvents.restore();
     }
 
     private void addAbout(String city, FeedEvent.Type type, String text) {

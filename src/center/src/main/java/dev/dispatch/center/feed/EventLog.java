@@ -7,6 +7,7 @@ import com.hazelcast.ringbuffer.Ringbuffer;
 import dev.dispatch.center.cluster.BackgroundQuery;
 import dev.dispatch.center.cluster.TaskFailures;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,11 +15,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
 import org.springframework.util.ErrorHandler;
 
 /**
  * A ring buffer of events with a local cache, the same on every center. Reads fetch only new events, one read at a
  * time. Best effort: an event that is written while a center crashes can be lost or duplicated. Thread-safe.
+ *
+ * <p>A network split can drop events: each side has a ring buffer, and only one of them survives the merge. So a center
+ * keeps its own events, and {@linkplain #restore restores} them.
  *
  * <p>Events must outlive their center, and reach centers that join later, which a topic cannot do. No state depends on
  * them.
@@ -31,9 +37,11 @@ final class EventLog<T> {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration RESTORE_TIMEOUT = Duration.ofMinutes(1);
     private static final Executor SOON = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
 
     private final Ringbuffer<T> ring;
+    private final Function<T, Instant> timeOf;
     private final int capacity;
     private final int batch;
     private final ErrorHandler failures;
@@ -42,7 +50,14 @@ final class EventLog<T> {
     private final Deque<T> newestFirst = new ArrayDeque<>();
     private long end;
 
-    EventLog(HazelcastInstance hazelcast, String name, String task, TaskFailures failures) {
+    /** The latest events that this center has written, oldest first. */
+    private final Deque<T> own = new ArrayDeque<>();
+
+    private CompletableFuture<?> lastRestore = CompletableFuture.completedFuture(null);
+
+    EventLog(
+            HazelcastInstance hazelcast, String name, Function<T, Instant> timeOf, String task, TaskFailures failures) {
+        this.timeOf = timeOf;
         this.ring = hazelcast.getRingbuffer(name);
         this.capacity = hazelcast.getConfig().getRingbufferConfig(name).getCapacity();
         this.batch = Math.min(MAX_BATCH, capacity);
@@ -75,8 +90,53 @@ final class EventLog<T> {
         synchronized (unwritten) {
             List<T> events = List.copyOf(unwritten);
             unwritten.clear();
-            return events.isEmpty() ? CompletableFuture.completedFuture(null) : write(events);
+            return events.isEmpty()
+                    ? CompletableFuture.completedFuture(null)
+                    : write(events).thenRun(() -> keep(events));
         }
+    }
+
+    private void keep(List<T> events) {
+        synchronized (own) {
+            own.addAll(events);
+            while (own.size() > capacity) {
+                own.removeFirst();
+            }
+        }
+    }
+
+    /** Writes those events of this center again that the ring buffer has lost. Does not block. */
+    synchronized CompletableFuture<?> restore() {
+        // One after the other, because two at once would both write the same events
+        lastRestore = lastRestore
+                .thenRunAsync(this::writeMissing, Thread::startVirtualThread)
+                .exceptionally(failure -> {
+                    failures.handleError(failure);
+                    return null;
+                });
+        return lastRestore;
+    }
+
+    private void writeMissing() {
+        List<T> missing;
+        synchronized (own) {
+            missing = new ArrayList<>(own);
+        }
+        if (missing.isEmpty()) {
+            return;
+        }
+        // The first read may have begun before the merge
+        query.run(this::read, RESTORE_TIMEOUT).join();
+        List<T> present = query.run(this::read, RESTORE_TIMEOUT).join();
+        present.forEach(missing::remove);
+        if (present.size() == capacity) {
+            // Newer events have displaced these
+            Instant oldest = timeOf.apply(present.getLast());
+            missing.removeIf(event -> !timeOf.apply(event).isAfter(oldest));
+        }
+        missing.stream()
+                .gather(Gatherers.windowFixed(batch))
+                .forEach(events -> write(events).join());
     }
 
     /** Logs and counts a failure; these events may be lost. */

@@ -2,11 +2,15 @@ package dev.dispatch.center.feed;
 
 import com.hazelcast.config.RingbufferConfig;
 import dev.dispatch.center.cluster.SharedData;
+import dev.dispatch.hook.ClusterMember;
 import dev.dispatch.hook.Program;
 import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.worker.InstanceChangedEvent;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
 
 @Configuration(proxyBeanMethods = false)
 class FeedConfiguration {
@@ -23,5 +27,19 @@ class FeedConfiguration {
             Program.register(config, "dispatch.event", FeedEvent.class);
             Program.register(config, "dispatch.audit-entry", AuditEntry.class);
         };
+    }
+
+    // Spring publishes the event that a listener returns
+
+    @EventListener
+    @Nullable
+    SidesMerged onOwnChange(ClusterMember.Event event) {
+        return event == ClusterMember.Event.REJOINED ? new SidesMerged() : null;
+    }
+
+    @EventListener
+    @Nullable
+    SidesMerged onOtherChange(InstanceChangedEvent event) {
+        return event.change() == InstanceChangedEvent.Change.JOINED ? new SidesMerged() : null;
     }
 }

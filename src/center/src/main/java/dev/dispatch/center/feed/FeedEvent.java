@@ -1,6 +1,7 @@
 package dev.dispatch.center.feed;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,11 +13,15 @@ import org.jspecify.annotations.Nullable;
  */
 public record FeedEvent(
         Instant at,
-
         Type type,
         String text,
         @Nullable String hero,
         @Nullable String center) {
+
+    public FeedEvent {
+        at = at.truncatedTo(ChronoUnit.MILLIS); // as it travels, so that a copy is equal
+    }
+
     public enum Type {
         CENTER_JOINED("Joined"),
         CENTER_LEFT("Left"),

@@ -22,6 +22,31 @@ class EventFeedTests {
     final TestCluster cluster = new TestCluster();
 
     @Test
+    void eventsAndAuditEntriesThatAMergeDropsComeBack() {
+        TestCenter gotham = cluster.start("Gotham");
+        AuditTrail trail = gotham.bean(AuditTrail.class);
+        AuditEntry entry = new AuditEntry(
+                Instant.now(),
+                "alice",
+                AuditEntry.Action.ENLISTED,
+                AuditEntry.Outcome.SUCCESS,
+                "Robin",
+                "::1",
+                "Gotham");
+        trail.add(entry);
+        trail.flush();
+        awaitEvent(gotham, "Gotham joined");
+        List.of(AuditTrail.CHANGES, EventFeed.CENTERS)
+                .forEach(ring -> gotham.hazelcast().getRingbuffer(ring).destroy());
+
+        TestCenter metropolis = cluster.start("Metropolis");
+
+        awaitEvent(metropolis, "Gotham joined");
+        await().untilAsserted(() -> assertThat(metropolis.bean(AuditTrail.class).latest(any -> true, 10))
+                .containsExactly(entry));
+    }
+
+    @Test
     void eachEventIsListedOnceAndOutlivesItsCenter() {
         TestCenter gotham = cluster.start("Gotham");
         TestCenter metropolis = cluster.start("Metropolis");

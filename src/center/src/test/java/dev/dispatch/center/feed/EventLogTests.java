@@ -11,6 +11,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import com.hazelcast.config.Config;
+import com.hazelcast.config.RingbufferConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.ringbuffer.ReadResultSet;
 import com.hazelcast.ringbuffer.Ringbuffer;
@@ -18,6 +19,9 @@ import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.Slow;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -25,18 +29,52 @@ import org.junit.jupiter.api.Test;
 @CenterTest
 @Slow
 class EventLogTests {
+    private static final int CAPACITY = 5;
+
     private final Ringbuffer<String> ring;
     private final EventLog<String> log;
 
     EventLogTests(HazelcastInstance center) {
         ring = mock(delegatesTo(center.getRingbuffer("test-" + UUID.randomUUID())));
         HazelcastInstance hazelcast = mock();
-        when(hazelcast.getConfig()).thenReturn(new Config());
+        when(hazelcast.getConfig())
+                .thenReturn(new Config().addRingBufferConfig(new RingbufferConfig("log").setCapacity(CAPACITY)));
         when(hazelcast.<String>getRingbuffer("log")).thenReturn(ring);
-        log = new EventLog<>(hazelcast, "log", "feed", task -> failure -> {});
+        log = new EventLog<>(hazelcast, "log", EventLogTests::timeOf, "feed", task -> failure -> {});
         log.add("first");
         log.add("second");
         await().untilAsserted(() -> assertThat(log.latest().join()).containsExactly("second", "first"));
+    }
+
+    /** Longer texts are later events. */
+    private static Instant timeOf(String event) {
+        return Instant.ofEpochSecond(event.length());
+    }
+
+    @Test
+    void ownEventsThatAMergeHasDroppedAreRestoredOnce() {
+        log.add("second");
+        log.flush().join();
+        ring.destroy();
+        ring.add("second");
+        ring.add("other side");
+
+        log.restore();
+        log.restore().join();
+
+        await().untilAsserted(() ->
+                assertThat(log.latest().join()).containsExactlyInAnyOrder("first", "second", "second", "other side"));
+    }
+
+    @Test
+    void displacedEventsAreNotRestored() {
+        List<String> newer = Collections.nCopies(CAPACITY, "a newer event");
+        newer.forEach(ring::add);
+        long tail = ring.tailSequence();
+
+        log.restore().join();
+
+        assertThat(ring.tailSequence()).isEqualTo(tail);
     }
 
     @Test
