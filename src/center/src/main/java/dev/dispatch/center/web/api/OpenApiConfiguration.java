@@ -16,6 +16,7 @@ import io.swagger.v3.oas.models.media.StringSchema;
 import io.swagger.v3.oas.models.responses.ApiResponse;
 import io.swagger.v3.oas.models.security.SecurityRequirement;
 import io.swagger.v3.oas.models.security.SecurityScheme;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -33,12 +34,25 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.io.Resource;
+import org.springframework.web.servlet.resource.TransformedResource;
 
 /** Completes the OpenAPI description. */
 @Lazy
 @Configuration(proxyBeanMethods = false)
 class OpenApiConfiguration {
     static final String PROBLEM = "#/components/responses/Problem";
+
+    /**
+     * A plugin of Swagger UI. That page encodes a password for HTTP Basic as Latin-1, but a center reads UTF-8. So the
+     * plugin gives it one character for each byte.
+     */
+    private static final String UTF8_PASSWORDS = """
+            () => ({ statePlugins: { auth: { wrapActions: { authorize: (authorize) => (schemes) => {
+              const { value, ...scheme } = schemes.%1$s;
+              const password = String.fromCharCode(...new TextEncoder().encode(value.password));
+              return authorize({ %1$s: { ...scheme, value: { ...value, password } } });
+            } } } } })""".formatted(CenterProperties.USER);
 
     /** Creates springdoc's beans when the description is first read; this saves 0.7 s of the start. */
     @Bean
@@ -59,7 +73,19 @@ class OpenApiConfiguration {
             @Lazy SwaggerIndexTransformer index,
             SwaggerResourceResolver resources,
             SwaggerWelcomeCommon welcome) {
-        return new SwaggerWebMvcConfigurer(ui, web, mvc, index, resources, welcome);
+        return new SwaggerWebMvcConfigurer(ui, web, mvc, withUtf8Passwords(index), resources, welcome);
+    }
+
+    private static SwaggerIndexTransformer withUtf8Passwords(SwaggerIndexTransformer index) {
+        return (request, resource, chain) -> {
+            Resource page = index.transform(request, resource, chain);
+            if (!"swagger-initializer.js".equals(resource.getFilename())) {
+                return page;
+            }
+            String script = page.getContentAsString(StandardCharsets.UTF_8)
+                    .replace("plugins: [", "plugins: [" + UTF8_PASSWORDS + ",");
+            return new TransformedResource(page, script.getBytes(StandardCharsets.UTF_8));
+        };
     }
 
     @Bean
