@@ -1,44 +1,23 @@
-/* The known centers by origin, and the one that serves this page. Centers are read from the page's meta elements and links. */
+/* The known centers by origin. They are read from the page's meta elements and links. */
 const UNKNOWN_CITY = "Another center";
 const EXPIRY = 10 * 60 * 1000;
 
 /** City and time of the last sighting, by origin. */
 const centers = new Map();
-let serving = location.origin;
 let token = "";
 
-export function servingOrigin() {
-  return serving;
-}
-
-export function serveFrom(origin) {
-  serving = origin;
-}
-
-/** Whether the center that this page was loaded from still serves it. */
-export function isServedByOrigin() {
-  return serving === location.origin;
-}
-
-export function isCenter(origin) {
-  return centers.has(origin);
-}
-
-export function origins() {
-  return [...centers.keys()];
+/** Where other centers may be: the known ones, and the published ports. */
+export function otherOrigins() {
+  const published = publishedPorts().map((port) => `${location.protocol}//${location.hostname}:${port}`);
+  return [...new Set([...centers.keys(), ...published])].filter((origin) => origin !== location.origin);
 }
 
 export function cityAt(origin) {
   return centers.get(origin)?.city ?? UNKNOWN_CITY;
 }
 
-/** Adds a center that answered although no page or link names it. */
-export function addCenter(origin) {
-  if (!centers.has(origin)) note(origin, UNKNOWN_CITY);
-}
-
 /** A center with a loopback address, or with the address of this center, is reached through the host name of this page. */
-export function reachable(url) {
+function reachable(url) {
   const address = new URL(url);
   const self = document.querySelector("meta[name=dispatch-center][data-self=true]")?.content;
   const here = /^[\d.]+$|^\[/.test(address.hostname) && self && new URL(self).hostname === address.hostname;
@@ -74,15 +53,8 @@ export function readLinks() {
     note(origin, known === UNKNOWN_CITY ? link.textContent.trim() : known);
   }
   for (const [origin, { seenAt }] of centers) {
-    const needed = origin === location.origin || origin === serving;
-    if (!needed && performance.now() - seenAt > EXPIRY) centers.delete(origin);
+    if (origin !== location.origin && performance.now() - seenAt > EXPIRY) centers.delete(origin);
   }
-}
-
-/** Where a center has live updates. By the CSRF token it recognizes a page of its cluster. */
-export function liveAddress(origin) {
-  token = document.querySelector("input[name=_csrf]")?.value ?? token;
-  return `${origin}/ws${origin === location.origin ? "" : `?_csrf=${encodeURIComponent(token)}`}`;
 }
 
 /** A center answers, but this browser has no login there. */
@@ -95,7 +67,21 @@ export class LoginNeeded extends Error {
 
 /** Resolves if a center answers before the signal, and lets this browser read. */
 export async function ask(origin, signal) {
-  const answer = await fetch(liveAddress(origin), { credentials: "include", signal });
+  // By the CSRF token, another center recognizes a page of its cluster
+  token = document.querySelector("input[name=_csrf]")?.value ?? token;
+  const query = origin === location.origin ? "" : `?_csrf=${encodeURIComponent(token)}`;
+  const answer = await fetch(`${origin}/ws${query}`, { credentials: "include", signal });
   if (answer.status === 401) throw new LoginNeeded(origin);
   if (!answer.ok) throw new Error(`${origin} answers with status ${answer.status}`);
+}
+
+for (const type of ["pointerdown", "click", "auxclick"]) {
+  document.addEventListener(
+    type,
+    ({ target }) => {
+      const link = target.closest('#centers h3 a[href^="http"]');
+      if (link) link.href = reachable(link.href);
+    },
+    true,
+  );
 }

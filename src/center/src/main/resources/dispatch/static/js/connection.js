@@ -1,16 +1,20 @@
 /*
- * The STOMP connection. If the serving center does not answer, the page fails over to the first other center that does.
+ * The STOMP connection to the center of this page. If that center does not answer, the page moves to the first other center that does.
  * If no center accepts the login of this browser, the page leaves for the login.
- * Events: dispatch:connected, dispatch:disconnected, dispatch:moved with the city that failed, and dispatch:blocked after each attempt
- * that shows that the page can be loaded, but not connected.
+ * Events: dispatch:connected, dispatch:disconnected, and dispatch:blocked after each attempt that shows that the page can be loaded,
+ * but not connected.
  */
-import { addCenter, ask, cityAt, liveAddress, LoginNeeded, origins, publishedPorts, serveFrom, servingOrigin } from "./centers.js";
+import { ask, cityAt, LoginNeeded, otherOrigins } from "./centers.js";
+import { moveTo } from "./handover.js";
 
 const { Client, Versions } = window.StompJs;
 
 /** Milliseconds. "same" and "others" together stay below the three seconds within which a page has to fail over. */
-const TIMEOUT = { first: 3000, same: 700, others: 1500, retry: 6000 };
-const BACKOFF = { first: 500, max: 2500, factor: 1.5, blocked: 5000 };
+const TIMEOUT = { first: 3000, same: 700, others: 2000, retry: 6000 };
+const BACKOFF = { first: 500, max: 2500, factor: 1.5, blocked: 5000, moving: 30000 };
+
+/** Milliseconds for which another center must answer before the page moves there. */
+const STAYS_UP = 400;
 
 /** Milliseconds. Every second the center sends something, so a page that handles nothing for so long was frozen. */
 const FROZEN = 5000;
@@ -31,13 +35,17 @@ export function showStatus(state, text) {
   if (status.textContent !== text) status.textContent = text;
 }
 
-function emit(name, detail) {
-  document.dispatchEvent(new CustomEvent(name, { detail }));
+function emit(name) {
+  document.dispatchEvent(new CustomEvent(name));
+}
+
+function sleep(millis) {
+  return new Promise((resolve) => setTimeout(resolve, millis));
 }
 
 /** Opens a WebSocket that drops what arrived while the page was frozen: a new connection gets the present state at once. */
-function openSocket(address, disconnect) {
-  const socket = new WebSocket(address, Versions.default.protocolVersions());
+function openSocket(disconnect) {
+  const socket = new WebSocket(`${location.origin.replace(/^http/, "ws")}/ws`, Versions.default.protocolVersions());
   let heardAt = Date.now();
   socket.addEventListener("message", (event) => {
     const silence = Date.now() - heardAt;
@@ -50,17 +58,18 @@ function openSocket(address, disconnect) {
   return socket;
 }
 
-/**
- * Opens a connection; rejects if it is not open before the signal, with BLOCKED if not even its WebSocket was open. The signal
- * also closes it afterwards, unless its reason is this connection.
- */
-function dial(origin, signal) {
+/** Opens a connection. Rejects if it is not open in time, with BLOCKED if not even its WebSocket was open. */
+function dial(timeout) {
   return new Promise((resolve, reject) => {
     let failure = BLOCKED;
+    const timer = setTimeout(() => {
+      reject(failure);
+      stomp.deactivate({ force: true });
+    }, timeout);
     const stomp = new Client({
       webSocketFactory: () => {
-        const socket = openSocket(liveAddress(origin).replace(/^http/, "ws"), () => stomp.forceDisconnect());
-        socket.addEventListener("open", () => (failure = new Error(`No answer from ${origin}`)));
+        const socket = openSocket(() => stomp.forceDisconnect());
+        socket.addEventListener("open", () => (failure = new Error("No answer on the WebSocket")));
         return socket;
       },
       reconnectDelay: 0,
@@ -68,101 +77,80 @@ function dial(origin, signal) {
       // browsers throttle the timers of hidden pages, so the center would take a hidden page for dead
       heartbeatOutgoing: 0,
       discardWebsocketOnCommFailure: true,
-      onConnect: () => resolve({ stomp, origin }),
+      onConnect: () => {
+        clearTimeout(timer);
+        client = stomp;
+        emit("dispatch:connected");
+        resolve();
+      },
       onWebSocketClose: () => {
         if (stomp === client) reconnect();
         else reject(failure);
       },
-    });
-    signal.addEventListener("abort", () => {
-      if (signal.reason === stomp) return;
-      reject(failure);
-      stomp.deactivate({ force: true });
     });
     stomp.activate();
   });
 }
 
 /**
- * Opens a connection to a center that answers. Firefox opens one WebSocket at a time, and waits up to a minute after failures,
- * so one to a center that is down or frozen would delay the others.
+ * Returns the origin of a center that answers, and prefers the own one. Another center must answer twice: when all centers stop,
+ * the page must stay, or the browser would show its error page.
  */
-async function dialIfAnswering(origin, signal) {
-  await ask(origin, signal);
-  return dial(origin, signal);
+async function findCenter(timeout) {
+  const signal = AbortSignal.timeout(timeout);
+  const answers = (origin) => ask(origin, signal).then(() => origin);
+  const staysUp = async (origin) => {
+    await answers(origin);
+    await sleep(STAYS_UP);
+    return answers(origin);
+  };
+  return Promise.any([answers(location.origin), ...otherOrigins().map(staysUp)]);
 }
 
-/** Dials all at once, keeps the first connection and ends the others. */
-async function dialAll(all, timeout, dialOne = dialIfAnswering) {
-  const end = new AbortController();
-  const timer = setTimeout(() => end.abort(), timeout);
-  try {
-    const first = await Promise.any([...new Set(all)].map((origin) => dialOne(origin, end.signal)));
-    end.abort(first.stomp);
-    return first;
-  } finally {
-    clearTimeout(timer);
-  }
+/** Returns a center that refuses the login of this browser, if a failed search has met one. */
+function refusalIn(failure) {
+  return failure.errors?.find((error) => error instanceof LoginNeeded);
 }
 
-function publishedOrigins() {
-  return publishedPorts().map((port) => `${location.protocol}//${location.hostname}:${port}`);
-}
-
-async function dialServingOrOthers(timeout) {
-  const serving = servingOrigin();
-  try {
-    return await dialAll([serving], timeout, dial);
-  } catch {
-    return dialAll(origins().filter((origin) => origin !== serving), TIMEOUT.others);
-  }
-}
-
-async function connectWithin(timeout) {
-  let attempt = dialServingOrOthers(timeout);
-  let isFirst = true;
-  for (let pause = BACKOFF.first; ; pause = Math.min(pause * BACKOFF.factor, BACKOFF.max)) {
+/**
+ * Searches until the page is connected or has left. It dials only a center that answers, because Firefox delays a WebSocket for up
+ * to a minute after failures.
+ */
+async function search() {
+  let pause = BACKOFF.first;
+  for (let isFirst = true; ; isFirst = false) {
     try {
-      return connected(await attempt);
-    } catch ({ errors }) {
-      const refusal = errors.find((error) => error instanceof LoginNeeded);
+      const origin = await findCenter(isFirst ? TIMEOUT.others : TIMEOUT.retry);
+      if (origin === location.origin) return await dial(TIMEOUT.retry);
+      showStatus("lost", `${cityAt(location.origin)} is unavailable; moving to ${cityAt(origin)}…`);
+      await moveTo(origin);
+      pause = BACKOFF.moving; // in case the user stops the browser
+    } catch (failure) {
+      const refusal = refusalIn(failure);
       if (refusal) {
-        // Only the later attempts also ask the serving center, which comes first. The center leads to its login, and back to this view
+        // Not at once, because a logout on this page leaves it by itself. The center leads to its login, and back to this view
         if (!isFirst) return location.assign(refusal.origin + location.pathname + location.search);
-      } else if (errors.includes(BLOCKED)) {
+      } else if (failure === BLOCKED) {
         showStatus("lost", "Live updates are blocked, probably by a proxy that does not pass WebSockets on");
         emit("dispatch:blocked");
         pause = BACKOFF.blocked;
-      } else if (errors.length) {
+      } else {
         showStatus("lost", "No center is reachable; retrying…");
       }
     }
-    await new Promise((resolve) => setTimeout(resolve, pause));
-    attempt = dialAll([servingOrigin(), ...origins(), ...publishedOrigins()], TIMEOUT.retry);
-    isFirst = false;
+    await sleep(pause);
+    pause = Math.min(pause * BACKOFF.factor, BACKOFF.max);
   }
 }
 
 function reconnect() {
   client = null;
   emit("dispatch:disconnected");
-  showStatus("lost", `Reconnecting to ${cityAt(servingOrigin())}…`);
-  connectWithin(TIMEOUT.same);
-}
-
-function connected({ stomp, origin }) {
-  const before = servingOrigin();
-  client = stomp;
-  addCenter(origin);
-  if (origin !== before) {
-    serveFrom(origin);
-    emit("dispatch:moved", { from: cityAt(before) });
-  }
-  if (!stomp.connected) return reconnect();
-  emit("dispatch:connected");
+  showStatus("lost", `Reconnecting to ${cityAt(location.origin)}…`);
+  dial(TIMEOUT.same).catch(search);
 }
 
 export function connect() {
   showStatus("connecting", "Connecting…");
-  connectWithin(TIMEOUT.first);
+  dial(TIMEOUT.first).catch(search);
 }

@@ -1,5 +1,4 @@
 /* The curl commands beside the buttons: fills in the typed name, the selected heroes and the typed number. */
-import { servingOrigin } from "./centers.js";
 import { selectedPaths } from "./selection.js";
 
 /** Placeholders in the commands that the page is rendered with. */
@@ -14,7 +13,7 @@ function quote(text) {
 function fill(kind, placeholder, values) {
   for (const command of document.querySelectorAll(`pre[data-curl=${kind}]`)) {
     const rendered = (command.dataset.pattern ??= command.textContent);
-    const pattern = rendered.replace(/https?:\/\/[^/']+/, () => servingOrigin());
+    const pattern = rendered.replace(/https?:\/\/[^/']+/, () => location.origin);
     command.textContent = values.length
       ? values.map((value) => pattern.replace(placeholder, () => value)).join("\n")
       : pattern;

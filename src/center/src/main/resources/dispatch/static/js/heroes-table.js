@@ -2,6 +2,7 @@
 import { announce, refresh } from "./updates.js";
 
 const MAX_HOLD = 15000;
+const MAX_LATENCY = 10000;
 const COUNTDOWNS = "#heroes time, time.due";
 
 /** Whether pushes are being dropped, except for the terminations in them. A refresh makes up for them later. */
@@ -9,6 +10,8 @@ let held = false;
 let pointerMovedAt = 0;
 let viewChanged = false;
 let clockOffset = -Infinity;
+/** The center's time of the latest page or push. Its clock is not behind that. */
+let lastHeardAt;
 
 function heroes() {
   return document.getElementById("heroes");
@@ -103,16 +106,8 @@ document.addEventListener("pointermove", (event) => {
   if (event.target.closest("#heroes tbody")) pointerMovedAt = performance.now();
 });
 
-function clockOfPage() {
-  return document.querySelector("meta[name=dispatch-now]");
-}
-
 function remaining(time) {
-  const millis = Date.parse(time.dateTime) - performance.now();
-  // no deadline is further away than its interval
-  const { turn, grace } = clockOfPage().dataset;
-  setClock(millis - (time.closest(".fate") ? grace : turn));
-  const seconds = (millis - clockOffset) / 1000;
+  const seconds = (Date.parse(time.dateTime) - Math.max(lastHeardAt, performance.now() + clockOffset)) / 1000;
   return seconds > 0 ? `in ${Math.ceil(seconds)} s` : "now";
 }
 
@@ -147,15 +142,22 @@ document.addEventListener("turbo:before-morph-attribute", (event) => {
 });
 
 /**
- * Estimates the offset of the center's clock: the largest of all estimates, as each is too low by the latency of its page or push.
- * The offset is from performance.now(), because the browser's own clock can be set at any time.
+ * Sets the offset of the center's clock by its latest page or push. The offset is from performance.now(), because the browser's own
+ * clock can be set at any time. Each estimate is too low by its latency, so one that is only a little lower than the last is ignored.
  */
-function setClock(estimate) {
-  clockOffset = Math.max(clockOffset, estimate);
+function setClock(now, receivedAt = performance.now()) {
+  lastHeardAt = now;
+  const estimate = now - receivedAt;
+  if (estimate > clockOffset || estimate < clockOffset - MAX_LATENCY) clockOffset = estimate;
 }
 
-document.addEventListener("turbo:load", () => {
-  setClock(Date.parse(clockOfPage().content) - performance.now());
+function timeOfPage() {
+  return Date.parse(document.querySelector("meta[name=dispatch-now]").content);
+}
+
+document.addEventListener("dispatch:time", ({ detail }) => setClock(detail));
+document.addEventListener("turbo:render", () => {
+  setClock(timeOfPage());
   countDown();
 });
 document.addEventListener("turbo:morph-element", (event) => {
@@ -166,5 +168,5 @@ setInterval(() => {
   countDown();
   release();
 }, 250);
-setClock(Date.parse(clockOfPage().content) - performance.getEntriesByType("navigation")[0].responseStart);
+setClock(timeOfPage(), performance.getEntriesByType("navigation")[0].responseStart);
 countDown();

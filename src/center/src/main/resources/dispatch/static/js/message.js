@@ -5,6 +5,7 @@
  * message of a live page, and a confirmation also disappears by itself.
  */
 import { cityAt } from "./centers.js";
+import { handedOver } from "./handover.js";
 
 const CONFIRMATION_SECONDS = 15;
 const FLOATING = "main:has([data-topic]) > #message";
@@ -15,21 +16,23 @@ let hideTimer;
 /** The form whose response the page awaits. */
 let sentForm = null;
 
-export function showMessage(text) {
+function showMessage(text) {
   const message = Object.assign(document.createElement("p"), { id: "message", className: "failure", textContent: text });
   message.setAttribute("role", "alert");
   document.getElementById("message")?.remove();
   document.getElementById("main").prepend(message);
+  return message;
 }
 
-function showUnknownResult() {
-  showMessage(`Result unknown: ${cityAt(location.origin)} is not responding.`);
+function showUnknownResult(city) {
+  showMessage(`Result unknown: ${city} is not responding.`).dataset.unknown = "";
 }
 
 function hide() {
   const message = document.getElementById("message");
   if (message?.contains(document.activeElement)) document.getElementById("main").focus();
   message?.remove();
+  hideOwnPlan();
 }
 
 document.addEventListener("dispatch:rendered", () => {
@@ -65,17 +68,34 @@ document.addEventListener("turbo:fetch-request-error", (event) => {
     event.preventDefault();
     showMessage(`${cityAt(location.origin)} is not responding.`);
   } else {
-    showUnknownResult();
+    showUnknownResult(cityAt(location.origin));
   }
 });
 
-// a late response of the failed center would belong to another page
-document.addEventListener("dispatch:moved", ({ detail }) => {
-  if (document.getElementById("message")?.dataset.leaving === detail.from) hide();
-  const unanswered = [...pending].some((submission) => !submission.isSafe);
+document.addEventListener("dispatch:handover", ({ detail }) => {
+  detail.set("typed", document.getElementById("new-name")?.value ?? "");
+  if ([...pending].some((submission) => !submission.isSafe) || document.querySelector("#message[data-unknown]")) {
+    detail.set("unanswered", document.querySelector("input[name=key]")?.value ?? "");
+  }
+  // a late response of the failed center would cancel the move
   pending.forEach((submission) => submission.stop());
-  if (unanswered) showUnknownResult();
 });
+
+if (handedOver.get("typed")) document.querySelectorAll("#new-name").forEach((input) => (input.value = handedOver.get("typed")));
+
+if (handedOver.has("unanswered")) {
+  showUnknownResult(handedOver.get("city"));
+  // with the same key, the user can send the form again, and it still takes effect only once
+  document.querySelectorAll("input[name=key]").forEach((input) => (input.value = handedOver.get("unanswered")));
+}
+
+/** The message has the Undo of the user's own termination, so the list of all terminations does not repeat it. */
+function hideOwnPlan() {
+  const own = document.querySelector("#message button")?.getAttribute("formaction");
+  for (const plan of document.querySelectorAll(".plans li")) plan.hidden = plan.querySelector("button").getAttribute("formaction") === own;
+}
+
+for (const type of ["turbo:load", "dispatch:rendered"]) document.addEventListener(type, hideOwnPlan);
 
 document.addEventListener("turbo:load", () => {
   clearTimeout(hideTimer);

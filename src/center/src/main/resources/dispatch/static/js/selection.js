@@ -2,10 +2,15 @@
  * The selected heroes. A hero stays selected while its row is on another page, as when its health changes in a sorted table.
  * The selection ends when its termination is sent, or when the user clears it.
  */
+import { handedOver } from "./handover.js";
+
 const CHECKBOXES = "#heroes input[form=terminations]";
 
+/** A path becomes part of a shell command, so only a hero's path is taken from the address. */
+const HERO_PATH = /^\/heroes\/(\?name=)?[\w%.~-]+$/;
+
 /** The path of each selected hero, by its name. */
-const selected = new Map();
+const selected = new Map([...new URLSearchParams(handedOver.get("selected") ?? "")].filter(([, path]) => HERO_PATH.test(path)));
 
 export function selectedPaths() {
   return [...selected.values()];
@@ -49,5 +54,7 @@ document.addEventListener("formdata", ({ target, formData }) => {
 });
 
 document.addEventListener("turbo:submit-end", ({ target, detail }) => target.id === "terminations" && detail.success && clear());
+
+document.addEventListener("dispatch:handover", ({ detail }) => detail.set("selected", new URLSearchParams(selected)));
 
 for (const type of ["turbo:render", "turbo:load", "dispatch:rendered"]) document.addEventListener(type, show);

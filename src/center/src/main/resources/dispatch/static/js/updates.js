@@ -1,10 +1,12 @@
 /*
  * Subscriptions of the page. Each element with a data-topic is a section. Pushes to its topic replace the section or parts of it.
- * Events: dispatch:push before a push is rendered (preventDefault drops the push); dispatch:rendered after it; dispatch:paused.
+ * Events: dispatch:push before a push is rendered (preventDefault drops the push); dispatch:rendered after it; dispatch:paused;
+ * dispatch:time with the center's time of each push.
  */
-import { ask, isServedByOrigin, readLinks, readPage } from "./centers.js";
+import { ask, readLinks, readPage } from "./centers.js";
 import { connect, connection, showStatus } from "./connection.js";
-import { failoverStatus, showServingCity } from "./failover.js";
+import { failoverStatus } from "./failover.js";
+import { handedOver } from "./handover.js";
 
 /** Some browsers from before 2023 cannot decompress. */
 const ENCODING = "DecompressionStream" in window ? { "accept-encoding": "gzip" } : {};
@@ -37,6 +39,7 @@ export function subscribe() {
     if (!subscriptions.has(topic)) {
       const subscribed = { topic };
       const onPush = (message) => {
+        document.dispatchEvent(new CustomEvent("dispatch:time", { detail: Number(message.headers.timestamp) }));
         lastPush = lastPush.then(async () => receive(subscribed, await text(message))).catch(console.error);
       };
       subscribed.stomp = client.subscribe(topic, onPush, ENCODING);
@@ -87,7 +90,6 @@ function receive(subscribed, stream) {
   if (section.matches("#centers, #hero")) {
     requestAnimationFrame(() => {
       readLinks();
-      showServingCity();
       showState();
     });
   }
@@ -127,7 +129,7 @@ document.addEventListener("dispatch:connected", () => {
 /** Without pushes, an unused page loads itself again. */
 document.addEventListener("dispatch:blocked", () => {
   const used = document.querySelector("input:focus, dialog[open], :popover-open");
-  if (!isServedByOrigin() || paused || used || document.hidden) return;
+  if (paused || used || document.hidden) return;
   // If the center has just ended, the page must stay to reach another one
   ask(location.origin, AbortSignal.timeout(1500)).then(
     () => window.Turbo.visit(location.href, { action: "replace" }),
@@ -137,14 +139,16 @@ document.addEventListener("dispatch:blocked", () => {
 
 document.addEventListener("turbo:load", () => {
   readPage();
-  showServingCity();
   showState();
   // pushes received during the visit changed the previous page
   unsubscribe(() => true);
   subscribe();
 });
 
+document.addEventListener("dispatch:handover", ({ detail }) => paused && detail.set("paused", ""));
+
 export function start() {
   readPage();
+  if (handedOver.has("paused")) pause(true);
   connect();
 }

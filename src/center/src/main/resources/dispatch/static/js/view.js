@@ -1,5 +1,4 @@
 /* Search, sort and paging without a page load: subscribes to the topic of the new view and keeps the address up to date. */
-import { isServedByOrigin } from "./centers.js";
 import { connection } from "./connection.js";
 import { isPaused, pause, subscribe } from "./updates.js";
 
@@ -38,7 +37,7 @@ function changedQuery(changes) {
 
 /** Whether a view can be shown without a page load. */
 function canShow() {
-  return heroes() && connection() && (!isPaused() || !isServedByOrigin());
+  return heroes() && connection() && !isPaused();
 }
 
 /** Shows another view; the center pushes it. */
@@ -117,10 +116,8 @@ document.addEventListener(
 window.addEventListener(
   "popstate",
   (event) => {
-    const own = heroes() && location.pathname === "/" && (event.state?.view || !isServedByOrigin());
-    // after a failover Turbo would load the page from the center that failed
-    if (own || !isServedByOrigin()) event.stopImmediatePropagation();
-    if (!own) return;
+    if (!heroes() || location.pathname !== "/" || !event.state?.view) return;
+    event.stopImmediatePropagation();
     const { search = "", size = "50" } = parametersOf(location);
     document.getElementById("search").value = search;
     document.getElementById("size").value = size;

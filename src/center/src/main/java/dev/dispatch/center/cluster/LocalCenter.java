@@ -87,6 +87,11 @@ public class LocalCenter {
         return startedAt;
     }
 
+    /** Whether it has begun to shut down. */
+    public boolean isLeaving() {
+        return isLeaving;
+    }
+
     /** Sets the public URL, which the next report announces. */
     public void learnUrl(String url) {
         announcedUrl = url;

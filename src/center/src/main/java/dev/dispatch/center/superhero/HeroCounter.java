@@ -27,7 +27,9 @@ public class HeroCounter {
 
     /** Returns a new count, or the last one if a center does not answer within 200 ms, as during a failover. */
     public HeroCount latest() {
-        return count(PAGE_TIMEOUT).exceptionally(failure -> latest).join();
+        return count(PAGE_TIMEOUT)
+                .exceptionally(failure -> new HeroCount(latest.byCity(), true))
+                .join();
     }
 
     public CompletableFuture<HeroCount> count(Duration timeout) {

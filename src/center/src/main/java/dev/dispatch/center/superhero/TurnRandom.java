@@ -18,9 +18,9 @@ public final class TurnRandom implements RandomGenerator {
         state = mix(seed ^ turn);
     }
 
-    /** The seed of a hero. */
-    public static long seed(String name, long enlistedAt) {
-        return mix(enlistedAt + GOLDEN_GAMMA) ^ ((long) name.hashCode() << Integer.SIZE);
+    /** The seed of a hero. The salt gives namesakes different seeds. */
+    public static long seed(String name, long salt) {
+        return mix(salt + GOLDEN_GAMMA) ^ ((long) name.hashCode() << Integer.SIZE);
     }
 
     @Override

@@ -64,7 +64,6 @@ class PublishedPortsIT {
             enlist(browser, "Masked Three");
 
             browser.awaitLive();
-            browser.run("window.loadedOnce = true");
             // no client has called Capitol when the last center that the page knows is killed
             metropolis.cut();
             running.get(1).kill();
@@ -72,7 +71,6 @@ class PublishedPortsIT {
             publish(9, centers.get(2));
             browser.awaitText("#connection[data-state=live]", "connected to Capitol");
             browser.awaitText("h1", "Capitol Dispatcher");
-            assertThat(browser.run("return window.loadedOnce")).isEqualTo(true);
             enlist(browser, "Masked Four");
         }
     }

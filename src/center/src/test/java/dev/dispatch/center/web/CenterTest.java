@@ -1,6 +1,7 @@
 package dev.dispatch.center.web;
 
 import dev.dispatch.center.superhero.registry.HeroRegistry;
+import dev.dispatch.center.superhero.registry.Terminations;
 import dev.dispatch.hook.ClusterMember;
 import dev.dispatch.worker.WorkerQuery;
 import java.lang.annotation.ElementType;
@@ -32,13 +33,15 @@ import org.springframework.test.context.junit.jupiter.SpringExtension;
         properties = {"dispatch.city=Gotham", "dispatch.cluster.name=${random.uuid}", "dispatch.hero.max-wound=0"})
 public @interface CenterTest {
 
-    /** Terminates all heroes before each test, so that tests which share a center do not see each other's heroes. */
+    /** Ends all heroes and plans before each test, so that tests which share a center do not see those of others. */
     class NoHeroes implements BeforeEachCallback {
         @Override
         public void beforeEach(ExtensionContext test) {
             ApplicationContext center = SpringExtension.getApplicationContext(test);
             // a center that waits for more centers has no heroes, and refuses all commands
             if (center.getBean(ClusterMember.class).shortage() == null) {
+                Terminations terminations = center.getBean(Terminations.class);
+                terminations.planned().forEach(plan -> terminations.undo(plan.id()));
                 center.getBean(HeroRegistry.class).terminateAll(WorkerQuery.all());
             }
         }

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The card of one center.
  *
- * @param heroes the superheroes that live there; for a lost center, those that it had
+ * @param heroes the superheroes that live there; for a lost center, those that it had. Null while they are counted
  * @param share of all superheroes, in percent
  * @param up time since its process started, in whole minutes, so that cards stay equal; null if it has left or was lost
  * @param backups whether its superheroes have all their backups
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 record CenterCard(
         Center center,
-        long heroes,
+        @Nullable Long heroes,
         long share,
         @Nullable Duration up,
         String backups,
@@ -49,7 +50,7 @@ record CenterCard(
                     long heroes = lost ? center.heroes() : count.at(center.city());
                     return new CenterCard(
                             center,
-                            heroes,
+                            lost || count.isKnown() ? heroes : null,
                             gone || total == 0 ? 0 : Math.round(100.0 * heroes / total),
                             gone
                                     ? null
@@ -118,7 +119,7 @@ record CenterCard(
 
     /** What a shutdown or a drain would do. An estimate: partitions are spread evenly. */
     public String consequence() {
-        String counted = CountFormat.superheroes(heroes);
+        String counted = heroes == null ? "superheroes" : CountFormat.superheroes(heroes);
         if (center.state() == Center.State.DRAINED) {
             return "This center is drained. It holds no superheroes.";
         }
@@ -126,11 +127,11 @@ record CenterCard(
             return "This is the last center. Its %s will %s."
                     .formatted(counted, stored ? "continue when a center starts again" : "be lost");
         }
-        String share = heirs.size() == 1 || heroes <= heirs.size()
+        String share = heirs.size() == 1 || heroes == null || heroes <= heirs.size()
                 ? ""
                 : " (about %s each)".formatted(CountFormat.number(Math.round((double) heroes / heirs.size())));
         return "Its %s will move to %s%s and keep %s state."
-                .formatted(counted, TakeoverBanner.list(heirs), share, heroes == 1 ? "its" : "their");
+                .formatted(counted, TakeoverBanner.list(heirs), share, Objects.equals(heroes, 1L) ? "its" : "their");
     }
 
     /** The HTML {@code pattern} that matches the city. */

@@ -7,7 +7,6 @@ import dev.dispatch.center.feed.AuditEntry.Action;
 import dev.dispatch.center.feed.ChangeAnnouncer;
 import dev.dispatch.center.settings.CenterTerms;
 import dev.dispatch.center.settings.CountFormat;
-import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.registry.Batches;
 import dev.dispatch.center.superhero.registry.HeroRegistry;
 import dev.dispatch.center.superhero.registry.NameTakenException;
@@ -21,7 +20,6 @@ import dev.dispatch.center.web.FormResult;
 import dev.dispatch.center.web.HeroView;
 import dev.dispatch.center.web.Page;
 import dev.dispatch.center.web.RequestAuditor;
-import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -30,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
@@ -63,14 +60,15 @@ record FormController(
     /**
      * Creates one superhero, or {@code count} superheroes with generated names.
      *
-     * @param key differs in each rendering of the page, so a form that the browser sends twice creates one batch
+     * @param key differs in each rendering of the page, so a form that the browser sends twice takes effect once
      */
     @PostMapping("/heroes")
     ResponseEntity<Void> create(
             @RequestParam(defaultValue = "") String name,
             @RequestParam(defaultValue = "") String count,
-            @RequestParam(required = false) @Nullable String key) {
-        return redirect(() -> enlist(Workers.normalize(name), count.strip(), key), name);
+            @RequestParam(defaultValue = "") String key) {
+        String idempotencyKey = key.isEmpty() ? UUID.randomUUID().toString() : key;
+        return redirect(() -> enlist(Workers.normalize(name), count.strip(), idempotencyKey), name);
     }
 
     /**
@@ -184,14 +182,14 @@ record FormController(
         return terminations.mayStillTerminate(id) ? FormResult.UNDONE_BUT_PLANNED : FormResult.UNDONE;
     }
 
-    private FlashMessage enlist(String name, String count, @Nullable String key) {
+    private FlashMessage enlist(String name, String count, String key) {
         if (count.isEmpty()) {
-            Status<Superhero> hero = audit.change(
+            HeroRegistry.Enlistment enlistment = audit.change(
                     Action.ENLISTED,
                     name.isEmpty() ? "a superhero" : name,
-                    () -> name.isEmpty() ? registry.enlist() : registry.enlist(name),
-                    Status::name);
-            return new FlashMessage(FormResult.ENLISTED, hero.name());
+                    () -> registry.enlistOnce(name, key),
+                    result -> result.isNew() ? result.hero().name() : null);
+            return new FlashMessage(FormResult.ENLISTED, enlistment.hero().name());
         }
         if (!name.isEmpty()) {
             throw new IllegalArgumentException("Enter a name or a number, not both");
@@ -219,11 +217,7 @@ record FormController(
                 () -> terminations.plan(selection, audit.requester()),
                 result -> result.map(plan -> plan.describe(plan.count())).orElse(null));
         planned.ifPresent(plan -> changes.announceIfFewHeroes());
-        return planned.map(plan -> new FlashMessage(
-                        FormResult.TERMINATING,
-                        single == null ? CountFormat.superheroes(plan.count()) : single,
-                        plan.id(),
-                        ""))
+        return planned.map(plan -> new FlashMessage(FormResult.TERMINATING, plan.subject(), plan.id(), ""))
                 .orElseGet(() -> single == null
                         ? new FlashMessage(FormResult.NONE_SELECTED, "")
                         : new FlashMessage(FormResult.NO_SUCH_HERO, single));

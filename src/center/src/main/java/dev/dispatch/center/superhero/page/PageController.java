@@ -6,8 +6,10 @@ import dev.dispatch.center.web.BadRequest;
 import dev.dispatch.center.web.Cookies;
 import dev.dispatch.center.web.EventTypes;
 import dev.dispatch.center.web.FlashMessage;
+import dev.dispatch.center.web.HeroPath;
 import dev.dispatch.center.web.HeroView;
 import dev.dispatch.center.web.Page;
+import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.security.Principal;
 import java.util.Map;
@@ -41,29 +43,30 @@ record PageController(Sections sections, AuditTrail trail, Cookies cookies) {
         for (Section common : Section.COMMON) {
             model.addAllAttributes(sections.model(common));
         }
-        model.addAllAttributes(heroes(view));
+        model.addAllAttributes(modelIfAvailable(Section.heroes(view)));
         model.addAllAttributes(sections.model(Section.events(view.events())));
         model.addAttribute("eventFilters", EventFilter.ofEvents(view));
         return "index";
     }
 
     /**
-     * Returns the model of the table of heroes. While the registry is unavailable, the model has only the topic. So the
-     * page still shows its other sections, and gets the table by a push.
+     * Returns the model of a section. While the registry is unavailable, as during a failover, the model has only the
+     * topic. So the page still shows its other sections, and gets this one by a push.
      */
-    private Map<String, Object> heroes(HeroView view) {
-        Section heroes = Section.heroes(view);
+    private Map<String, Object> modelIfAvailable(Section section) {
         try {
-            return sections.model(heroes);
+            return sections.model(section);
         } catch (WorkersUnavailableException e) {
-            return Map.of(heroes.id() + "Topic", heroes.topic());
+            return Map.of(section.id() + "Topic", section.topic());
         }
     }
 
     /** Shows the page of a hero. It remains after the hero has ended, as long as its tombstone is kept. */
     @GetMapping("/heroes/{name}")
     String hero(@PathVariable String name, Model model) {
-        model.addAllAttributes(sections.model(Section.hero(name)));
+        model.addAttribute("name", Workers.normalize(name));
+        model.addAttribute("address", HeroPath.ofPage(Workers.normalize(name)));
+        model.addAllAttributes(modelIfAvailable(Section.hero(name)));
         if (model.getAttribute("hero") instanceof HeroDetails hero && !hero.isKnown()) {
             throw new ResponseStatusException(HttpStatus.NOT_FOUND, "There is no superhero '" + name + "'.");
         }

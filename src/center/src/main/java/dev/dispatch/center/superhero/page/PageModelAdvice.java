@@ -2,7 +2,6 @@ package dev.dispatch.center.superhero.page;
 
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.settings.CenterProperties;
-import dev.dispatch.center.superhero.registry.Terminations;
 import dev.dispatch.center.web.Page;
 import dev.dispatch.center.web.security.Readers;
 import dev.dispatch.center.web.security.Role;
@@ -31,8 +30,6 @@ record PageModelAdvice(
         model.addAttribute("mayChange", !properties.isLoginRequired() || request.isUserInRole(Role.DISPATCHER.name()));
         // countdowns of the page follow the clock of the center, not that of the browser
         model.addAttribute("now", clock.instant());
-        model.addAttribute("turnMillis", settings.hero().turnInterval().toMillis());
-        model.addAttribute("graceMillis", Terminations.GRACE.toMillis());
         // where the page can reconnect: with scripts by itself, else by links
         model.addAttribute("knownCenters", centers.all());
         model.addAttribute("publishedPorts", settings.publishedPorts());

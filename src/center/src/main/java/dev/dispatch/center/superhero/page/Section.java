@@ -94,8 +94,8 @@ public record Section(
                 from -> Map.of(
                         "hero",
                         HeroDetails.of(name, from),
-                        "undone",
-                        from.terminations().recentlyUndone(),
+                        "plans",
+                        from.terminations().recent(),
                         "centers",
                         from.centers().all()));
     }
@@ -120,11 +120,11 @@ public record Section(
                 "centers",
                 CenterCard.all(from, count),
                 "total",
-                CountFormat.superheroes(count.total()),
+                describe(count),
                 "falls",
                 describe(falls.join()),
-                "undone",
-                from.terminations().recentlyUndone(),
+                "plans",
+                from.terminations().recent(),
                 "unsaved",
                 from.member().storeFailure() != null,
                 "alone",
@@ -133,6 +133,13 @@ public record Section(
                 from.centers().denial().orElse(""),
                 "shortage",
                 from.centers().shortage().orElse(""));
+    }
+
+    private static String describe(HeroCount count) {
+        if (!count.isKnown()) {
+            return "Counting superheroes…";
+        }
+        return (count.isLate() ? "about " : "") + CountFormat.superheroes(count.total()) + " in all";
     }
 
     /**

@@ -12,9 +12,12 @@ import dev.dispatch.worker.WorkerInstances;
 import dev.dispatch.worker.WorkerPage;
 import dev.dispatch.worker.WorkerQuery;
 import dev.dispatch.worker.Workers;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.stereotype.Component;
 
@@ -48,6 +51,9 @@ public class HeroRegistry {
         this.events = events;
     }
 
+    /** A hero, and whether this request has enlisted it. Otherwise an earlier request with the same key has. */
+    public record Enlistment(Status<Superhero> hero, boolean isNew) {}
+
     /**
      * Enlists a hero.
      *
@@ -55,29 +61,52 @@ public class HeroRegistry {
      * @throws IllegalArgumentException if the name is invalid
      */
     public Status<Superhero> enlist(String typed) {
+        return enlistNamed(typed, null).hero();
+    }
+
+    /** Enlists a hero with a generated name. */
+    public Status<Superhero> enlist() {
+        return names.withFree(name -> enlistIfFree(name, null)).hero();
+    }
+
+    /**
+     * Like {@link #enlist(String)}, but a repeated request finds the hero of the first one, as long as that hero lives.
+     *
+     * @param typed empty for a generated name
+     */
+    public Enlistment enlistOnce(String typed, String idempotencyKey) {
+        long key = UUID.nameUUIDFromBytes(idempotencyKey.getBytes(StandardCharsets.UTF_8))
+                .getLeastSignificantBits();
+        return typed.isEmpty()
+                ? new HeroNameGenerator(key).withFree(name -> enlistIfFree(name, key))
+                : enlistNamed(typed, key);
+    }
+
+    private Enlistment enlistNamed(String typed, @Nullable Long key) {
         String name = Workers.normalize(typed);
         try {
-            return enlistIfFree(name).orElseThrow(() -> new NameTakenException(name));
+            return enlistIfFree(name, key).orElseThrow(() -> new NameTakenException(name));
         } catch (IllegalArgumentException e) {
             // The library adds the name and the kind to the reason, but a form already shows the name
             throw e.getCause() instanceof IllegalArgumentException reason ? reason : e;
         }
     }
 
-    /** Enlists a hero with a generated name. */
-    public Status<Superhero> enlist() {
-        return names.withFree(this::enlistIfFree);
-    }
-
-    private Optional<Status<Superhero>> enlistIfFree(String name) {
+    private Optional<Enlistment> enlistIfFree(String name, @Nullable Long key) {
         long now = clock.millis();
         String city = heroes.instanceOf(name);
-        Superhero hero = Superhero.newcomer(Career.begin(TurnRandom.seed(name, now), city, now));
+        Career career = Career.begin(TurnRandom.seed(name, key == null ? now : key), city, now);
+        Superhero hero = Superhero.newcomer(career);
         if (!heroes.enlist(name, hero)) {
-            return Optional.empty();
+            // The seed tells the hero of an earlier request from a stranger
+            return key == null
+                    ? Optional.empty()
+                    : heroes.find(name)
+                            .filter(found -> found.state().career().seed() == career.seed())
+                            .map(found -> new Enlistment(found, false));
         }
         events.publishEvent(new HeroEvent.Enlisted(name, city));
-        return Optional.of(new Status<>(name, hero, city, rules.firstTurnOf(hero), false, null));
+        return Optional.of(new Enlistment(new Status<>(name, hero, city, rules.firstTurnOf(hero), false, null), true));
     }
 
     /** Finds a living hero. */

@@ -49,6 +49,11 @@ public record Termination(
         return selection.includes(hero.name()) && hero.state().career().enlistedAt() < enlistedBefore.toEpochMilli();
     }
 
+    /** The name of its only hero, or the number of its heroes. */
+    public String subject() {
+        return selection.names().size() == 1 ? selection.names().get(0) : CountFormat.superheroes(count);
+    }
+
     /** Such as "2 superheroes (plan …): Batman, Robin". */
     public String describe(int heroes) {
         String search = selection.search();

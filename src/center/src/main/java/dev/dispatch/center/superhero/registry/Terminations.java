@@ -34,17 +34,25 @@ public class Terminations {
 
     private static final Duration PAGE_TIMEOUT = Duration.ofMillis(200);
 
+    /**
+     * The plans of the last seconds.
+     *
+     * @param pending those that can still be undone
+     * @param undone the ids of those that were just undone
+     */
+    public record Recent(List<Termination> pending, List<UUID> undone) {}
+
     private final Workers<Termination> plans;
     private final Workers<Superhero> heroes;
     private final InstantSource clock;
-    private final BackgroundQuery<List<UUID>> undoneQuery;
-    private volatile List<UUID> undone = List.of();
+    private final BackgroundQuery<Recent> recentQuery;
+    private volatile Recent recent = new Recent(List.of(), List.of());
 
     Terminations(Workers<Termination> plans, Workers<Superhero> heroes, InstantSource clock, TaskFailures failures) {
         this.plans = plans;
         this.heroes = heroes;
         this.clock = clock;
-        this.undoneQuery = new BackgroundQuery<>("undone", Duration.ZERO, failures);
+        this.recentQuery = new BackgroundQuery<>("terminations", Duration.ZERO, failures);
     }
 
     /**
@@ -97,16 +105,29 @@ public class Terminations {
         return all().filter(plan -> plan.step() != Step.UNDONE).toList();
     }
 
-    /** The ids of the terminations that were just undone, or the last answer if a center takes over 200 ms. */
-    public List<UUID> recentlyUndone() {
-        return undoneQuery
-                .run(
-                        () -> undone = all().filter(plan -> plan.step() == Step.UNDONE)
-                                .map(Termination::id)
-                                .toList(),
-                        PAGE_TIMEOUT)
-                .exceptionally(failure -> undone)
+    /** Returns the recent plans, or the last answer if a center takes over 200 ms. */
+    public Recent recent() {
+        Recent latest = recentQuery
+                .run(() -> recent = readRecent(), PAGE_TIMEOUT)
+                .exceptionally(failure -> recent)
                 .join();
+        // The last answer can be old, because it is renewed only while a page is open
+        Instant oldest = clock.instant().minus(GRACE);
+        return new Recent(
+                latest.pending().stream()
+                        .filter(plan -> plan.dueAt().isAfter(oldest))
+                        .toList(),
+                latest.undone());
+    }
+
+    private Recent readRecent() {
+        List<Termination> all = all().toList();
+        return new Recent(
+                all.stream().filter(plan -> plan.step() == Step.PLANNED).toList(),
+                all.stream()
+                        .filter(plan -> plan.step() == Step.UNDONE)
+                        .map(Termination::id)
+                        .toList());
     }
 
     /** Whether another pending termination may include a hero of this one. */

@@ -31,11 +31,11 @@ import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
  * Browsers send {@code Origin} with all such requests; those without come from programs, or through a proxy that drops
  * it.
  *
- * <p>After a failover, a page sends requests to a center of another origin. That center accepts them if the page's
- * center is known, or was known at a request within the last day. If not, the page proves by its CSRF token that a
- * center of this host served it: cookies are shared by all ports of a host, and scripts cannot read the token's cookie.
- * That is needed after a restart of the whole cluster, and at every failover of a page that was opened by another name
- * than the center's URL has, such as 127.0.0.1 instead of localhost.
+ * <p>In a failover, a page asks centers of other origins whether they answer. A center accepts such requests if the
+ * page's center is known, or was known at a request within the last day. If not, the page proves by its CSRF token that
+ * a center of this host served it: cookies are shared by all ports of a host, and scripts cannot read the token's
+ * cookie. That is needed after a restart of the whole cluster, and at every failover of a page that was opened by
+ * another name than the center's URL has, such as 127.0.0.1 instead of localhost.
  */
 class HostAndOriginFilter extends OncePerRequestFilter {
     private static final String BEHIND_PROXY = " Behind a proxy: it must pass the header Host on";

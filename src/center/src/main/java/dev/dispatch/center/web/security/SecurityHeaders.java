@@ -44,10 +44,10 @@ record SecurityHeaders(AllowedHosts hosts, Centers centers) {
         String styles = SWAGGER_UI.matches(request)
                 ? "style-src 'self' 'unsafe-inline'; img-src 'self' data:"
                 : "style-src 'self' " + PROGRESS_BAR + "; img-src 'self'";
-        String http = otherCenters(request, "http");
+        String others = otherCenters(request);
         return ("default-src 'none'; script-src 'self'; base-uri 'none'; "
                                 + "frame-ancestors 'none'; connect-src 'self'%s; form-action 'self'%s; ")
-                        .formatted(http + otherCenters(request, "ws"), http)
+                        .formatted(others, others)
                 + styles;
     }
 
@@ -55,18 +55,15 @@ record SecurityHeaders(AllowedHosts hosts, Centers centers) {
      * Returns the sources of the centers to which a page may fail over, each after a space: the known centers, and all
      * ports of the host name of this request, for centers that start later. CSP sources cannot be IPv6 addresses.
      */
-    private String otherCenters(HttpServletRequest request, String scheme) {
+    private String otherCenters(HttpServletRequest request) {
         String host = request.getServerName();
         boolean usable = hosts.allow(request) && !host.startsWith("[");
-        String here = request.isSecure() ? "s://" : "://";
+        String here = request.isSecure() ? "https://" : "http://";
         Stream<String> sameHost = usable ? Stream.of(here + host + ":*") : Stream.empty();
         Stream<String> known = centers.urls()
                 .filter(url -> !host.equals(URI.create(url).getHost()))
                 .distinct()
-                .sorted()
-                .map(url -> url.replaceFirst("^http", ""));
-        return Stream.concat(sameHost, known)
-                .map(source -> " " + scheme + source)
-                .collect(Collectors.joining());
+                .sorted();
+        return Stream.concat(sameHost, known).map(source -> " " + source).collect(Collectors.joining());
     }
 }

@@ -20,7 +20,7 @@ class CenterCardTests {
     void uptimeHasAtMostTwoUnits() {
         assertThat(List.of(59L, 60L, 3_599L, 7_500L, 90_000L))
                 .extracting(seconds -> new CenterCard(
-                                center("Gotham", 1, 0), 1, 100, Duration.ofSeconds(seconds), "None", List.of(), true)
+                                center("Gotham", 1, 0), 1L, 100, Duration.ofSeconds(seconds), "None", List.of(), true)
                         .uptime())
                 .containsExactly("< 1 min", "1 min", "59 min", "2 h 5 min", "1 d 1 h");
     }
@@ -54,9 +54,10 @@ class CenterCardTests {
                     10 | Metropolis         | true  | Its 10 superheroes will move to Metropolis and keep their state.
                     1  | Metropolis,Capitol | true  | Its 1 superhero will move to Metropolis and Capitol and keep its state.
                     10 |                    | false | This is the last center. Its 10 superheroes will be lost.
+                       |                    | false | This is the last center. Its superheroes will be lost.
                     10 |                    | true  | This is the last center. Its 10 superheroes will continue when a center starts again.
                     """)
-    void shutdownMovesHeroesToTheOtherCenters(long heroes, String heirs, boolean stored, String consequence) {
+    void shutdownMovesHeroesToTheOtherCenters(Long heroes, String heirs, boolean stored, String consequence) {
         List<String> cities = heirs == null ? List.of() : List.of(heirs.split(","));
         assertThat(new CenterCard(center("Gotham", 0, 0), heroes, 100, Duration.ZERO, "None", cities, stored)
                         .consequence())
@@ -66,7 +67,7 @@ class CenterCardTests {
     @Test
     void cardAndBannerSayLeftOnlyAfterTheShutdown() {
         Center leaving = center("", Center.State.LEAVING);
-        CenterCard left = new CenterCard(leaving, 0, 0, null, "None", List.of(), true);
+        CenterCard left = new CenterCard(leaving, 0L, 0, null, "None", List.of(), true);
         TakeoverSummary moved = new TakeoverSummary(
                 Instant.EPOCH, List.of("Gotham"), List.of("Capitol"), 1, 0, Takeover.Reason.LEAVE, true);
 
@@ -80,7 +81,7 @@ class CenterCardTests {
     }
 
     private static CenterCard card(Center center) {
-        return new CenterCard(center, 1, 100, Duration.ZERO, "None", List.of(), true);
+        return new CenterCard(center, 1L, 100, Duration.ZERO, "None", List.of(), true);
     }
 
     private static Center center(String city, long heroes, double cores) {

@@ -17,6 +17,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.web.util.UriUtils;
 
 /** The forms of the page and their undo. */
@@ -39,7 +41,7 @@ record FormTests(Visitor visitor) {
         assertThat(sent.headers().firstValue("Location")).hasValue("/?search=Ba");
         String page = visitor.page("/").body();
         assertThat(page).contains("Terminating <bdi>Bane</bdi> in 5 s.", ">Undo</button>", "\"/heroes/Bane\"");
-        assertThat(visitor.page("/").body()).contains("\"/heroes/Bane\"").doesNotContain("Terminating <bdi>Bane");
+        assertThat(visitor.page("/").body()).contains("\"/heroes/Bane\"").doesNotContain("id=\"message\"");
         visitor.fields("/terminations", "name=Tick,%20A&name=Tick,%20B");
         assertThat(visitor.page("/").body()).contains("Terminating <bdi>2 superheroes</bdi> in 5 s.");
         // the form ignores selected rows, and its selection may stand in the query
@@ -75,6 +77,21 @@ record FormTests(Visitor visitor) {
         assertThat(exists("Twoface")).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "Twice"})
+    void formThatIsSentTwiceEnlistsOneHero(String name) {
+        for (int i = 0; i < 2; i++) {
+            visitor.form("/heroes", Map.of("name", name, "key", "same form"));
+            assertThat(visitor.page("/").body()).contains("Enlisted <bdi>" + name);
+        }
+        assertThat(visitor.read("/api/heroes").findValuesAsString("name")).hasSize(1);
+
+        visitor.form("/heroes", Map.of("name", name, "key", "next form"));
+
+        assertThat(visitor.page("/").body()).contains(name.isEmpty() ? "Enlisted" : "There is already a superhero");
+        assertThat(visitor.read("/api/heroes").findValuesAsString("name")).hasSize(name.isEmpty() ? 2 : 1);
+    }
+
     @Test
     void nameFromRightToLeftIsIsolatedInSentences() {
         String name = "\u05d1\u05d0\u05d8\u05de\u05df";
@@ -93,9 +110,7 @@ record FormTests(Visitor visitor) {
     void emptySelectionTerminatesNothing() {
         visitor.form("/terminations", Map.of());
 
-        assertThat(visitor.page("/").body())
-                .contains("No superheroes to terminate.")
-                .doesNotContain("Undo");
+        assertThat(visitor.page("/").body()).containsPattern("No superheroes to terminate.</span>\\s*</p>");
 
         visitor.form("/terminations", Map.of("all", "true", "search", "nobody has this in the name"));
         assertThat(visitor.page("/").body()).contains("No superheroes to terminate.");
@@ -186,7 +201,7 @@ record FormTests(Visitor visitor) {
 
         assertThat(visitor.fields("/terminations", ticks).statusCode()).isEqualTo(303);
 
-        assertThat(visitor.page("/").body()).contains("Terminating <bdi>1 superhero</bdi> in 5 s.");
+        assertThat(visitor.page("/").body()).contains("Terminating <bdi>" + name + "599</bdi> in 5 s.");
         assertThat(visitor.fields("/terminations", many(600)).statusCode()).isEqualTo(400);
     }
 

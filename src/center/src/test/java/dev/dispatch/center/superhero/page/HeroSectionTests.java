@@ -62,7 +62,9 @@ record HeroSectionTests(TemplateRenderer templates, HeroRegistry registry, Termi
                 "curl",
                 new CurlCommand("http://localhost:1", false),
                 "centers",
-                List.of());
+                List.of(),
+                "plans",
+                new Terminations.Recent(List.of(), List.of()));
         return templates.render("sections/hero", model);
     }
 }

@@ -43,7 +43,7 @@ record PageTests(Visitor visitor, DispatchProperties properties, Sections sectio
 
     @Test
     void totalSaysHowManyHeroesFell(@Autowired HazelcastInstance hazelcast) {
-        assertThat(visitor.page("/").body()).contains(">0 superheroes in all<");
+        await().untilAsserted(() -> assertThat(visitor.page("/").body()).contains(">0 superheroes in all<"));
 
         GeneratedHistory.addFalls(sections.history(), sections.clock().millis(), 1_058);
 
@@ -178,7 +178,7 @@ record PageTests(Visitor visitor, DispatchProperties properties, Sections sectio
             assertThat(compressed.headers().firstValue("Content-Encoding")).hasValue("gzip");
             scripts++;
         }
-        assertThat(scripts).isEqualTo(3);
+        assertThat(scripts).isEqualTo(4);
     }
 
     @Test

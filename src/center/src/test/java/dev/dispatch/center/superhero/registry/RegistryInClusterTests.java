@@ -65,7 +65,7 @@ class RegistryInClusterTests {
         Termination undone = plan(List.of("Batman"));
         assertThat(other.undo(undone.id())).isTrue();
         await().untilAsserted(() ->
-                assertThat(gotham.bean(Terminations.class).recentlyUndone()).containsExactly(undone.id()));
+                assertThat(gotham.bean(Terminations.class).recent().undone()).containsExactly(undone.id()));
         Termination kept = plan(List.of("Robin"));
         gotham.crash();
 

@@ -139,8 +139,7 @@ class ProxyTests extends LoginCenterTest {
         assertThat(page.firstValue("Content-Security-Policy"))
                 .hasValueSatisfying(policy -> assertThat(policy)
                         .contains(
-                                "connect-src 'self' https://localhost:* wss://localhost:*;",
-                                "form-action 'self' https://localhost:*;"));
+                                "connect-src 'self' https://localhost:*;", "form-action 'self' https://localhost:*;"));
         assertThat(page.firstValue("Strict-Transport-Security")).isEmpty();
         assertThat(loggedIn.headers().allValues("Set-Cookie"))
                 .filteredOn(cookie -> cookie.contains("-login="))

@@ -161,7 +161,7 @@ record SecurityTests(Visitor visitor, @LocalServerPort int port) {
                                 "script-src 'self'",
                                 "style-src 'self' 'sha256-WAyOw4V+FqDc35lQPyRADLBWbuNK8ahvYEaQIYF1+Ps='",
                                 "img-src 'self'",
-                                "connect-src 'self' http://localhost:* ws://localhost:*",
+                                "connect-src 'self' http://localhost:*",
                                 "base-uri 'none'",
                                 "form-action 'self' http://localhost:*",
                                 "frame-ancestors 'none'"));

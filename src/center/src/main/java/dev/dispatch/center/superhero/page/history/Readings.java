@@ -27,7 +27,7 @@ public class Readings {
         this.clock = clock;
     }
 
-    /** Takes a reading, and returns all that are kept, oldest first. */
+    /** Takes a reading if the count is known, and returns all that are kept, oldest first. */
     public synchronized List<Reading> take(HeroCount count, Falls falls, Timeline timeline) {
         long now = clock.instant().getEpochSecond();
         List<Sample> samples = centers.places().stream()
@@ -38,7 +38,9 @@ public class Readings {
                             : timeline.current(center, count.at(center.city()));
                 })
                 .toList();
-        bySecond.put(now, new Reading(now, count.total(), falls.lastMinute(), samples));
+        if (count.isKnown()) {
+            bySecond.put(now, new Reading(now, count.total(), falls.lastMinute(), samples));
+        }
         // The clock can go back
         bySecond.keySet().removeIf(second -> second > now || second <= now - KEPT_SECONDS);
         return List.copyOf(bySecond.values());

@@ -144,7 +144,7 @@ class LiveUpdates implements ChannelInterceptor {
     private void subscribe(Session session, StompHeaderAccessor frame) {
         String id = frame.getSubscriptionId();
         Assert.isTrue(id != null && frame.getDestination() != null, "A subscription needs a destination and an id");
-        Viewer viewer = new Viewer(frame, session.channel);
+        Viewer viewer = new Viewer(frame, session.channel, sections.clock());
         Section section = Section.ofTopic(viewer.topic());
         Assert.isTrue(session.subscriptions.add(id), "This session has a subscription with the id " + id);
         Assert.isTrue(

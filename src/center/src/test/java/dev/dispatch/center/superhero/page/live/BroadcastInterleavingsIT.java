@@ -6,6 +6,7 @@ import dev.dispatch.testing.Nightly;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -19,8 +20,13 @@ class BroadcastInterleavingsIT {
         Counter pushes = new SimpleMeterRegistry().counter("pushes");
         Interleavings.check(1, () -> {
             AtomicInteger received = new AtomicInteger();
-            Viewer viewer =
-                    new Viewer("1", "1", HEROES.topic(), false, (message, timeout) -> received.incrementAndGet() > 0);
+            Viewer viewer = new Viewer(
+                    "1",
+                    "1",
+                    HEROES.topic(),
+                    false,
+                    (message, timeout) -> received.incrementAndGet() > 0,
+                    InstantSource.system());
             Broadcast broadcast = new Broadcast(HEROES, pushes, 0);
 
             Interleavings.runAll(() -> broadcast.add(viewer), () -> notifyViewers(broadcast));

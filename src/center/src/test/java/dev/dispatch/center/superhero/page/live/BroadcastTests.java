@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dispatch.center.superhero.page.Section;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -243,10 +244,16 @@ class BroadcastTests {
     }
 
     private void subscribe(String id, Consumer<String> receiver) {
-        broadcast.add(new Viewer(id, "0", TOPIC, false, (message, timeout) -> {
-            byte[] payload = (byte[]) Objects.requireNonNull(message.getPayload());
-            receiver.accept(new String(payload, UTF_8));
-            return true;
-        }));
+        broadcast.add(new Viewer(
+                id,
+                "0",
+                TOPIC,
+                false,
+                (message, timeout) -> {
+                    byte[] payload = (byte[]) Objects.requireNonNull(message.getPayload());
+                    receiver.accept(new String(payload, UTF_8));
+                    return true;
+                },
+                InstantSource.system()));
     }
 }

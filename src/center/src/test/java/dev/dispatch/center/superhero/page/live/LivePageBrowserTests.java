@@ -314,6 +314,17 @@ class LivePageBrowserTests {
         assertThat(String.valueOf(browser.run("return [...shown].join()"))).matches("((in [1-4] s|now),?)+");
     }
 
+    /** During a rolling restart, another center can have a longer interval. */
+    @Test
+    void distantTurnDoesNotPutTheCountdownsAhead() {
+        browser.show("/?search=Nobody").run("""
+                const due = (id, seconds) => `<time id="${id}" class="due" datetime="${new Date(Date.now() + seconds * 1000).toISOString()}">`;
+                document.querySelector("header").insertAdjacentHTML("beforeend", `${due("far", 7200)}</time>${due("near", 3600)}</time>`);
+                """);
+
+        await().untilAsserted(() -> assertThat(browser.find("#near").getText()).matches("in 3[56]\\d\\d s"));
+    }
+
     @Test
     void curlCommandsFollowTheInputs() {
         registry.enlist("Curled A");
@@ -341,13 +352,16 @@ class LivePageBrowserTests {
         browser.awaitText("#create-many pre", "{\"count\": 1000}");
         browser.find("#create-many input[type=number]").sendKeys("77");
         browser.awaitText("#create-many pre", "{\"count\": 77}");
-        // the port contains the default number
-        browser.run("return import(" + Browser.CENTERS + ").then((it) => it.serveFrom('http://localhost:11000'))");
+        // an address that contains the default number
+        browser.run("""
+                const { dataset } = document.querySelector("#create-many pre");
+                dataset.pattern = dataset.pattern.replace("/api/", "/api:11000/");
+                """);
         browser.pointAt("#create-many [value='10']");
         assertThat(browser.find("#create-many pre").getText()).contains("{\"count\": 77}");
         browser.find("#create-many input[type=number]").sendKeys("0");
         browser.awaitText("#create-many pre", "{\"count\": 770}");
-        browser.awaitText("#create-many pre", "'http://localhost:11000/api/heroes/batch'");
+        browser.awaitText("#create-many pre", "/api:11000/heroes/batch'");
         assertThat(browser.consoleMessages()).isEmpty();
     }
 

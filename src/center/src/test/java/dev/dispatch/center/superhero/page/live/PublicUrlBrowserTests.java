@@ -3,8 +3,6 @@ package dev.dispatch.center.superhero.page.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.DispatchApplication;
-import dev.dispatch.center.cluster.Centers;
-import dev.dispatch.center.cluster.ForgottenCenters;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.NeedsBrowser;
@@ -25,21 +23,16 @@ class PublicUrlBrowserTests {
 
     @Test
     void pageGoesOnAtOtherHostAndItsFormsWorkThere() {
-        try (ConfigurableApplicationContext metropolis = start("Metropolis", second);
+        try (var _ = start("Metropolis", second);
                 Browser browser = Browser.open(first)) {
-            UUID gothamId;
-            try (ConfigurableApplicationContext gotham = start("Gotham", first)) {
-                gothamId = gotham.getBean(Centers.class).self().id();
+            try (var _ = start("Gotham", first)) {
                 browser.visitUrl("http://gotham.localhost:" + first);
                 browser.awaitLive();
                 browser.find("#centers h3 a[href='http://metropolis.localhost:" + second + "']");
-                browser.run("window.loadedOnce = true");
+                browser.find("#new-name").sendKeys("Commuter");
             }
             browser.awaitText("#connection[data-state=live]", "Gotham is unavailable; connected to Metropolis");
-            assertThat(browser.run("return window.loadedOnce")).isEqualTo(true);
 
-            ForgottenCenters.forget(metropolis.getBean(Centers.class), gothamId);
-            browser.find("#new-name").sendKeys("Commuter");
             browser.click(".tools .primary");
 
             browser.awaitText("#heroes tbody th", "Commuter");

@@ -68,7 +68,7 @@ class PushTests {
     @Test
     void changesArePushedInParts(@Autowired Terminations terminations) throws InterruptedException {
         // An earlier test may have undone a termination, whose expiry would cause an extra push
-        await().until(() -> terminations.recentlyUndone().isEmpty());
+        await().until(() -> terminations.recent().undone().isEmpty());
         registry.enlist("Row & One");
         Pushes heroes = client.subscribe("/topic/heroes?search=row%20%26");
         Pushes hero = client.subscribe("/topic/hero?name=Row%20%26%20One");

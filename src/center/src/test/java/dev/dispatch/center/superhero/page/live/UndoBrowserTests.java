@@ -83,11 +83,30 @@ record UndoBrowserTests(@LocalServerPort int port, HeroRegistry registry, Termin
             browser.click("button[name=hero]");
             browser.awaitText("#message", "Terminating Spared in 5 s.");
 
+            browser.find(".plans li[hidden]");
             String action = String.valueOf(browser.find("#message button").getDomAttribute("formaction"));
             UUID plan = UUID.fromString(action.replaceAll("/terminations/|/undo", ""));
             assertThat(terminations.undo(plan)).isTrue();
 
             browser.awaitNone("#message");
+            assertThat(browser.consoleMessages()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/?search=Bystander", "/heroes/Bystander"})
+    void pageOffersUndoForAHeroThatItDoesNotShow(String page) {
+        registry.enlist("Bystander");
+        registry.enlist("Unseen");
+        try (Browser browser = Browser.open(port)) {
+            browser.show(page);
+
+            plan("Unseen");
+
+            browser.awaitText(".plans li", "Terminating Unseen");
+            browser.click(".plans button");
+            browser.awaitText("#message", "Termination undone.");
+            browser.awaitNone(".plans");
             assertThat(browser.consoleMessages()).isEmpty();
         }
     }

@@ -14,8 +14,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.web.socket.messaging.SubProtocolWebSocketHandler;
@@ -60,7 +59,7 @@ record UnresponsiveCenterBrowserTests(
             for (int i = 0; i < SILENT_CENTERS; i++) {
                 silent.add(frozenCenter());
             }
-            addCenters(browser, silent.stream().map(ServerSocket::getLocalPort));
+            addCenters(browser, silent.stream().mapToInt(ServerSocket::getLocalPort));
             sockets.stop();
             browser.awaitText("#connection", "No center is reachable; retrying");
             registry.enlist("Meanwhile 1");
@@ -127,7 +126,7 @@ record UnresponsiveCenterBrowserTests(
             page.awaitText("#connection[data-state=live]", "Live", NEXT_CENTER);
 
             page.show("/");
-            addCenters(page, Stream.of(frozen.getLocalPort(), port));
+            addCenters(page, IntStream.of(frozen.getLocalPort(), port));
             center.cut();
             page.awaitText("#connection[data-state=live]", "Gotham is unavailable; connected to ", NEXT_CENTER);
         } finally {
@@ -140,10 +139,15 @@ record UnresponsiveCenterBrowserTests(
         return new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
     }
 
-    private static void addCenters(Browser page, Stream<Integer> ports) {
-        String origins =
-                ports.map(port -> "'http://localhost:" + port + "'").collect(Collectors.joining(",", "[", "]"));
-        page.run(
-                "return import(" + Browser.CENTERS + ").then((centers) => " + origins + ".forEach(centers.addCenter))");
+    /** Makes the page know centers at these ports. */
+    static void addCenters(Browser page, IntStream ports) {
+        page.run("""
+                for (const port of %s) {
+                  const meta = Object.assign(document.createElement("meta"), { name: "dispatch-center", content: `http://localhost:${port}` });
+                  meta.dataset.city = "Elsewhere";
+                  document.head.append(meta);
+                }
+                return import(%s).then((centers) => centers.readPage());
+                """.formatted(ports.boxed().toList(), Browser.CENTERS));
     }
 }
