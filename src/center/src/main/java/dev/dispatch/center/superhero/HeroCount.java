@@ -5,7 +5,7 @@ import java.util.Map;
 /**
  * The living superheroes by city. Each hero counts once, also while it moves.
  *
- * @param isLate whether this is an earlier count, because the present one takes too long
+ * @param isLate whether this is an earlier count that may be far off, because the present one takes too long
  */
 public record HeroCount(Map<String, Long> byCity, boolean isLate) {
 

@@ -6,6 +6,7 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.worker.Workers;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,19 +14,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class HeroCounterTests {
     private final Workers<Superhero> heroes = mock();
-    private final HeroCounter counter = new HeroCounter(heroes, task -> failure -> {});
+    private volatile Instant now = Instant.EPOCH;
+    private final HeroCounter counter = new HeroCounter(heroes, () -> now, task -> failure -> {});
 
     @ParameterizedTest
-    @CsvSource({"0, false", "7, true"})
-    void slowCountIsMarkedAsLateAndNeverClaimsThatThereAreNoHeroes(long before, boolean isKnown) {
+    @CsvSource({"0, 1, true, false", "7, 1, false, true", "7, 6, true, true"})
+    void slowCountNeverClaimsAnOldNumberOrZero(long before, int seconds, boolean isLate, boolean isKnown) {
         CompletableFuture<Map<String, Long>> slow = new CompletableFuture<>();
         when(heroes.countByInstance()).thenReturn(Map.of("Gotham", before)).thenAnswer(_ -> slow.join());
         assertThat(counter.count(PatientWaits.LIMIT).join().isKnown()).isTrue();
 
+        now = now.plusSeconds(seconds);
         HeroCount count = counter.latest();
 
         slow.complete(Map.of("Gotham", 50L));
-        assertThat(count).isEqualTo(new HeroCount(Map.of("Gotham", before), true));
+        assertThat(count).isEqualTo(new HeroCount(Map.of("Gotham", before), isLate));
         assertThat(count.isKnown()).isEqualTo(isKnown);
     }
 }
