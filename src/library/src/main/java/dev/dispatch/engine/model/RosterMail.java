@@ -21,6 +21,7 @@ import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.RosterEvents;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import dev.dispatch.engine.model.value.WorkerId;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -233,8 +234,12 @@ public final class RosterMail {
         boolean undoesCreation =
                 result.outcome() == TurnResult.Outcome.DUPLICATE && first.status() == Envelope.Status.CREATING;
         switch (result.outcome()) {
-            case POSTPONED -> {
-                replaceFirst(first.postponed(result.failure(), result.next().at()));
+            case POSTPONED, SNOOZED -> {
+                long dueAt = result.next().at();
+                replaceFirst(
+                        result.outcome() == TurnResult.Outcome.SNOOZED
+                                ? first.snoozed(dueAt)
+                                : first.postponed(result.failure(), dueAt));
                 lifecycle.abandon(slot, entry);
                 return;
             }
@@ -579,6 +584,41 @@ public final class RosterMail {
         }
     }
 
+    // Erasure
+
+    /**
+     * Drops the messages, dead letters, replies and keys of a name, and this roster's follow-ups for it. Follow-ups for
+     * other workers stay, because their turns have committed.
+     */
+    void erase(WorkerId worker, long now) {
+        String name = worker.name();
+        replies.all().stream()
+                .filter(reply -> reply.name().equals(name))
+                .forEach(reply -> replies.remove(reply.message()));
+        turnLoop.forgetEvents(name);
+        keys.removeAll(name);
+        for (UUID id : followUps.idsFor(worker)) {
+            followUps.remove(id);
+            population.processed.record(id, 1); // its delivery may be under way
+        }
+        if (changes.hasStore()) {
+            changes.log().mail().forgetIf(change -> switch (change) {
+                case FollowUp followUp -> followUp.row().workerId().equals(worker);
+                case Reply _, UsedKey _ -> change.name().equals(name);
+                default -> false;
+            });
+        }
+        // Sorted, because replicas can differ in the order of dead letters, but must compute the same mark
+        Stream<Envelope> deadLetters = mailboxes.deadLetters().stream()
+                .filter(each -> each.name().equals(name))
+                .sorted(MailOperations.BY_ARRIVAL);
+        for (Envelope envelope :
+                Stream.concat(mailboxes.of(name).stream(), deadLetters).toList()) {
+            remove(envelope);
+            reply(envelope.message(), 0, null, "The worker was erased", now);
+        }
+    }
+
     // Changes of a mailbox, each with its entry in the save log
 
     void replaceFirst(Envelope envelope) {
@@ -619,12 +659,18 @@ public final class RosterMail {
         return expiry == WorkerSnapshot.NEVER ? expiry : expiry + CLEANUP_DELAY_MILLIS;
     }
 
-    /** Follows a step of the {@link RosterClock}. Only the retry of a failed message can be due later than now. */
+    /**
+     * Follows a step of the {@link RosterClock}. Only a message that has failed or was put off can be due later than
+     * now.
+     */
     void shiftTimes(long millis, long now) {
         replies.shift(millis);
         for (String name : mailboxes.names()) {
             mailboxes.reschedule(
-                    name, each -> Math.min(each.dueAt() + millis, each.attempts() == 0 ? now : WorkerSnapshot.NEVER));
+                    name,
+                    each -> Math.min(
+                            each.dueAt() + millis,
+                            each.attempts() == 0 && !each.isPostponed() ? now : WorkerSnapshot.NEVER));
             refresh(name);
         }
     }
