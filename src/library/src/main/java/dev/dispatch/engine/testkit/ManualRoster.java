@@ -2,6 +2,7 @@ package dev.dispatch.engine.testkit;
 
 import dev.dispatch.engine.beans.ReceiverTypes;
 import dev.dispatch.engine.beans.WorkerEventPublisher;
+import dev.dispatch.engine.call.FollowUpDelivery;
 import dev.dispatch.engine.call.KindConnection;
 import dev.dispatch.engine.call.ReplyWaiter;
 import dev.dispatch.engine.cluster.LocatedWorker;
@@ -16,6 +17,7 @@ import dev.dispatch.engine.model.value.Exchange;
 import dev.dispatch.engine.model.value.Exchange.Request.Option;
 import dev.dispatch.engine.model.value.TurnResult;
 import dev.dispatch.engine.model.value.TurnResults;
+import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.settings.WorkerSettings;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
@@ -126,6 +128,16 @@ public final class ManualRoster<S> implements KindConnection<S> {
         return Optional.ofNullable(ends.get(name)).filter(ended -> ended.endedAt() >= since);
     }
 
+    @Override
+    public List<UUID> dropWaitingChanges(WorkerId worker) {
+        return FollowUpDelivery.withdraw(clock.rosters(), worker);
+    }
+
+    @Override
+    public void dropLeftovers(WorkerId worker) {
+        ends.remove(worker.name());
+    }
+
     long nextDueAt() {
         return needsExchange ? clock.now().toEpochMilli() : roster.nextDueAt();
     }
@@ -134,8 +146,9 @@ public final class ManualRoster<S> implements KindConnection<S> {
         return isTakingTurns;
     }
 
-    void takeDueTurns() {
-        Exchange.Answer begun = exchange(Integer.MAX_VALUE, List.of());
+    /** Runs up to {@code limit} due turns and messages, and returns whether it has run any. */
+    boolean takeDueTurns(int limit) {
+        Exchange.Answer begun = exchange(limit, List.of());
         isTakingTurns = true;
         List<InlineTurn> turns = InlineTurn.runAll(kind, begun.due(), withdrawn, clock::now);
         isTakingTurns = false;
@@ -146,6 +159,7 @@ public final class ManualRoster<S> implements KindConnection<S> {
         listener.on(kind.name(), KEY, begun.events());
         listener.on(kind.name(), KEY, ended.events());
         turns.forEach(ManualRoster::rethrowFailedAssertion);
+        return !turns.isEmpty();
     }
 
     private static void rethrowFailedAssertion(InlineTurn turn) {
@@ -195,7 +209,7 @@ public final class ManualRoster<S> implements KindConnection<S> {
         if (reply == null) {
             throw ReplyWaiter.noReply(
                     message,
-                    "the worker is paused or retries an earlier message, and the time of the test stands still",
+                    "the worker is paused, snoozes or retries an earlier message, and the time of the test stands still",
                     null);
         }
         roster.mail().claim(message.id(), reply.token());
