@@ -6,10 +6,7 @@ import dev.dispatch.bench.cluster.Machine;
 import dev.dispatch.bench.cluster.Node;
 import dev.dispatch.bench.cluster.Ports;
 import dev.dispatch.bench.cluster.PostgresqlStore;
-import dev.dispatch.bench.cluster.SystemUnderTest;
 import dev.dispatch.bench.cluster.Wait;
-import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,17 +14,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Measures what Dispatch adds to the start, the memory and the threads of an ordinary application. */
 final class FootprintScenario extends Scenario {
-
-    private static final String PACKAGE = "dev.dispatch.bench.footprint.";
-
-    /** What the starter brings to an application, or the starter itself. */
-    private static final Pattern DISPATCH = Pattern.compile("(dispatch-|hazelcast-\\d).*(?<!-tests)\\.jar");
 
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
@@ -68,7 +57,7 @@ final class FootprintScenario extends Scenario {
             String schema = "build" + processes.size();
             database.execute("CREATE SCHEMA " + schema);
             String url = database.urlWithUser() + "&currentSchema=" + schema;
-            String jars = jarsOfDispatch(classPath);
+            String jars = WebApplication.jars(classPath, WebApplication.DISPATCH);
             processes.put(build, process(context, jars, url));
             Path archive = train(context, jars, context.logs().resolve(schema + ".jsa"));
             processes.put(build + " with CDS", process(context, jars, url, "-XX:SharedArchiveFile=" + archive));
@@ -104,50 +93,13 @@ final class FootprintScenario extends Scenario {
         return archive;
     }
 
-    /** Leaves out the other libraries of a center, which Spring Boot would configure. */
-    private static String jarsOfDispatch(String classPath) {
-        String jars = Stream.of(classPath.split(File.pathSeparator))
-                .flatMap(
-                        entry -> entry.endsWith("*") ? filesBeside(Path.of(entry)).stream() : Stream.of(Path.of(entry)))
-                .filter(file -> DISPATCH.matcher(file.getFileName().toString()).matches())
-                .map(Path::toString)
-                .collect(Collectors.joining(File.pathSeparator));
-        if (jars.isEmpty()) {
-            throw new BenchException("%s has no jar of Dispatch".formatted(classPath));
-        }
-        return jars;
-    }
-
-    private static List<Path> filesBeside(Path wildcard) {
-        try (Stream<Path> files = Files.list(wildcard.toAbsolutePath().getParent())) {
-            return files.toList();
-        } catch (IOException e) {
-            throw new BenchException("cannot read " + wildcard, e);
-        }
-    }
-
     private static ProcessBuilder process(
             BenchContext context, String jarsOfDispatch, String url, String... jvmOptions) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(context.centerOptions().options());
-        command.addAll(List.of(jvmOptions));
-        // The application, and the libraries of bench/footprint/pom.xml
-        String plain =
-                "%1$s/bench/target/dispatch-bench.jar:%1$s/bench/target/footprint/*".formatted(context.project());
-        command.addAll(List.of("-cp", jarsOfDispatch.isEmpty() ? plain : plain + File.pathSeparator + jarsOfDispatch));
-        command.addAll(List.of(
-                PACKAGE + "PlainApplication",
-                "--server.address=" + Machine.LOOPBACK.address(),
-                "--server.port=" + Ports.http(0),
-                "--spring.datasource.url=" + url));
+        List<String> arguments = new ArrayList<>(List.of("--spring.datasource.url=" + url));
         if (!jarsOfDispatch.isEmpty()) {
-            command.addAll(List.of(
-                    "--spring.main.sources=" + PACKAGE + "Counters",
-                    "--dispatch.bind-address=127.0.0.1",
-                    "--dispatch.cluster.port=" + Ports.cluster(0)));
+            arguments.add("--spring.main.sources=" + WebApplication.PACKAGE + "Counters");
         }
-        return SystemUnderTest.process(Map.of(), command.toArray(String[]::new));
+        return WebApplication.process(context, jarsOfDispatch, List.of(jvmOptions), "PlainApplication", arguments);
     }
 
     private static Measurements measure(BenchContext context, ProcessBuilder process) {

@@ -18,7 +18,9 @@ final class Scenarios {
             new StartScenario(), new SteadyScenario(), new FailoverScenario(), new BatchScenario(), new LiveScenario());
 
     /** Those that run only if they are named. */
-    private static final List<Scenario> SPECIAL = List.of(new FootprintScenario(), new RestartScenario());
+    private static final List<Scenario> SPECIAL = Stream.concat(
+                    Stream.of(new FootprintScenario(), new RestartScenario()), ScaleScenario.all().stream())
+            .toList();
 
     private Scenarios() {}
 

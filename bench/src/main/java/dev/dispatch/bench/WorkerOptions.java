@@ -46,7 +46,7 @@ final class WorkerOptions {
             names = "--dispatch",
             paramLabel = "NAME=CLASSPATH",
             description =
-                    "A build of Dispatch with its libraries, for workers, messages, footprint and restart. Repeat it to compare builds, such as"
+                    "A build of Dispatch with its libraries, for the scenarios of the library. Repeat it to compare builds, such as"
                             + " --dispatch 'now=target/center/lib/*'"
                             + " --dispatch 'before=../before/target/center/lib/*'; default: the first of these.")
     private Map<String, String> builds = new LinkedHashMap<>();

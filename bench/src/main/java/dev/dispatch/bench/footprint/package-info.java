@@ -1,4 +1,4 @@
-/** One web application, with and without Dispatch. */
+/** Web applications of one instance, with only the libraries that such an application has. */
 @NullMarked
 package dev.dispatch.bench.footprint;
 
