@@ -2,7 +2,7 @@
 import { report, showActions } from "./actions.js";
 import { get, kindUrl, pathOf, queryOf, workerUrl } from "./api.js";
 import { $, $$, enable, isEnabled, reconcile, showTop, write } from "./dom.js";
-import { TONES, canHave, count, end, hasSkipped, nextTurn, nounOf, number, past, retention, summary, workersWith } from "./texts.js";
+import { TONES, canHave, count, end, hasSkipped, nextTurn, nounOf, number, past, retention, summary, withMessageFailure, workersWith } from "./texts.js";
 
 const DEFAULTS = { status: "", cause: "", search: "", state: "", sort: "health,asc", page: "0", size: "50" };
 const DEBOUNCE_MILLIS = 250;
@@ -61,7 +61,7 @@ export function workerList(kindName, refresh) {
     write($("#living thead .state"), kind.recurring ? "Schedule" : "State");
     $("#living").hidden = ended || !shown.total;
     $("#ended").hidden = !ended || !shown.total;
-    reconcile($("#living tbody"), ended ? [] : content, updateLiving);
+    reconcile($("#living tbody"), ended ? [] : content.map(withMessageFailure), updateLiving);
     reconcile($("#ended tbody"), ended ? content : [], updateEnded);
 
     const [field, direction] = sort.split(",");

@@ -46,6 +46,12 @@ export const canHave = (kind, status) => ({ "has-messages": hasMail(kind), "gave
 /** A recurring job that has used up its attempts is not failing, because it waits for its next time. */
 export const hasSkipped = ({ lastOutcome, failures }) => lastOutcome?.succeeded === false && !failures;
 
+/** A worker whose failures are those of its first message, if only that message fails. */
+export function withMessageFailure(worker) {
+  const failure = worker?.messageFailure;
+  return !failure || worker.failures ? worker : { ...worker, failures: failure.attempts, lastFailure: { ...failure, ofMessage: true }, stackTrace: null };
+}
+
 /** The tone of each filter, outcome and end that has one. */
 export const TONES = {
   failing: "failure",

@@ -4,7 +4,7 @@ import { get, kindUrl, pathOf, post } from "./api.js";
 import { $, reconcile, write } from "./dom.js";
 import { stateEditor } from "./editor.js";
 import { messageList } from "./messages.js";
-import { TONES, capital, clock, count, duration, end, hasSkipped, lastOutcome, nextTurn, number, past, retention, time } from "./texts.js";
+import { TONES, capital, clock, count, duration, end, hasSkipped, lastOutcome, nextTurn, number, past, retention, time, withMessageFailure } from "./texts.js";
 
 export function workerPage(kindName, name, refresh) {
   const showState = stateEditor(kindName, name, refresh);
@@ -64,7 +64,7 @@ export function workerPage(kindName, name, refresh) {
     });
     const [showMailbox, showDeadLetters] = await Promise.all([loadMailbox(kind, !worker?.messages), loadDeadLetters(kind, kind.recurring)]);
     return () => {
-      show(kind, worker);
+      show(kind, withMessageFailure(worker));
       showMailbox(kind.receives && !worker?.ended);
       showDeadLetters();
     };

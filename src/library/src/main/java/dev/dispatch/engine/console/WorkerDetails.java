@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param unreadable why the application cannot read or schedule the state
  * @param stateText the state as a string, in which no parser rounds a number
  * @param revision changes with the state
- * @param stackTrace of the last failure; null if none is kept, as for a message
+ * @param stackTrace of the last failure; null if none is kept
  * @param attempts the latest first
  */
 record WorkerDetails(
@@ -83,8 +83,6 @@ record WorkerDetails(
             Instances instances,
             @Nullable String traceUrl) {
         WorkerEntry entry = WorkerEntry.of(worker);
-        boolean isOfMessage =
-                summary.lastFailure() != null && summary.lastFailure().ofMessage();
         Timing schedule = null;
         String unreadable = null;
         try {
@@ -101,9 +99,7 @@ record WorkerDetails(
                 unreadable,
                 new String(entry.state(), StandardCharsets.UTF_8),
                 revision(worker),
-                entry.failure() == null || isOfMessage
-                        ? null
-                        : kind.stackTrace(entry.failure().cause()),
+                entry.failure() == null ? null : kind.stackTrace(entry.failure().cause()),
                 History.lines(entry.history())
                         .map(line -> Attempt.of(line, instances, traceUrl))
                         .toList());

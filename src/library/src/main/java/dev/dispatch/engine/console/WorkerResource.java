@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A worker.
  *
- * @param failures the failed attempts of the present turn or, if there are none, of the first message
- * @param lastFailure that of a turn outlasts a success
+ * @param failures the failed attempts of the present turn
+ * @param lastFailure outlasts a success
+ * @param messageFailure null unless the first message has failed attempts. The worker then counts as failing too
  * @param gaveUp whether the worker is paused because its turn has used up its attempts
  * @param messages how many are in the mailbox
  * @param receiving the type of the message that the running attempt handles; else null
@@ -33,6 +34,7 @@ record WorkerResource(
         int failures,
         @Nullable Outcome lastOutcome,
         @Nullable Failure lastFailure,
+        @Nullable MessageFailure messageFailure,
         @Nullable String host,
         int turns,
         @Nullable End ended,
@@ -42,13 +44,11 @@ record WorkerResource(
         @Nullable Job job) {
     record Outcome(boolean succeeded, long durationMillis) {}
 
-    record Failure(Instant at, String message, String cause, boolean ofMessage) {
-        Failure(WorkerEntry.Failure last) {
-            this(
-                    Instant.ofEpochMilli(last.at()),
-                    last.message(),
-                    KindLookup.id(last.cause()),
-                    PresentFailure.isOfMessage(last));
+    record Failure(Instant at, String message, String cause) {}
+
+    record MessageFailure(int attempts, Instant at, String message, String cause) {
+        MessageFailure(WorkerEntry.Failure last) {
+            this(last.attempts(), Instant.ofEpochMilli(last.at()), last.message(), KindLookup.id(last.cause()));
         }
     }
 
@@ -82,9 +82,10 @@ record WorkerResource(
             @Nullable String host,
             MailQueries.@Nullable Head mailbox,
             @Nullable Job job) {
-        WorkerEntry entry = WorkerEntry.of(mailbox == null ? worker : PresentFailure.shownIn(worker, mailbox.first()));
+        WorkerEntry entry = WorkerEntry.of(worker);
         WorkerEntry.Attempt attempt = worker.isAlive() ? entry.attempt() : null;
         WorkerEntry.Failure failure = entry.failure();
+        WorkerEntry.Failure ofMessage = mailbox == null ? null : PresentFailure.ofMessage(entry, mailbox.first());
         long next = worker.isAlive() ? worker.nextTurnAt() : WorkerSnapshot.NEVER;
         String how = worker.cause() == null
                 ? null
@@ -100,7 +101,11 @@ record WorkerResource(
                 entry.paused(),
                 entry.failedAttempts(),
                 hasOutcome ? lastOutcome(entry) : null,
-                failure == null ? null : new Failure(failure),
+                failure == null
+                        ? null
+                        : new Failure(
+                                Instant.ofEpochMilli(failure.at()), failure.message(), KindLookup.id(failure.cause())),
+                ofMessage == null ? null : new MessageFailure(ofMessage),
                 host,
                 worker.turns(),
                 worker.isAlive()

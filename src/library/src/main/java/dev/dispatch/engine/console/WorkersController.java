@@ -3,9 +3,12 @@ package dev.dispatch.engine.console;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.LocatedWorker;
 import dev.dispatch.engine.cluster.PageRequest;
+import dev.dispatch.engine.cluster.RosterClient;
 import dev.dispatch.engine.cluster.SnapshotPage;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.console.Http.PageMetadata;
 import dev.dispatch.engine.instances.Instances;
+import dev.dispatch.engine.model.PresentFailure;
 import dev.dispatch.engine.model.roster.Slice;
 import dev.dispatch.engine.model.roster.WorkerName;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
@@ -16,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 import org.springframework.web.servlet.function.ServerRequest;
@@ -53,7 +58,29 @@ record WorkersController(
         }
         SnapshotPage living =
                 kind.page(page, KindLookup.filter(parameters.get("status"), parameters.get("cause"), state));
-        return json(page, resources(kind, living.content()), living.totalElements(), now);
+        return json(page, resources(kind, asStored(kind.rosters(), living.content())), living.totalElements(), now);
+    }
+
+    /** Reads the workers again that an order by failures has altered. Leaves out those that have ended meanwhile. */
+    private static List<LocatedWorker> asStored(RosterClient rosters, List<LocatedWorker> ranked) {
+        List<String> names = ranked.stream()
+                .map(LocatedWorker::worker)
+                .filter(PresentFailure::hidesTurn)
+                .map(WorkerSnapshot::name)
+                .toList();
+        if (names.isEmpty()) {
+            return ranked;
+        }
+        Set<Integer> keys = names.stream().map(rosters::key).collect(Collectors.toSet());
+        Map<String, LocatedWorker> stored = rosters.query(keys, new RosterQuery.FindWorkers(names)).values().stream()
+                .flatMap(slice -> slice.workers().stream())
+                .collect(Collectors.toMap(WorkerSnapshot::name, rosters::locate));
+        return ranked.stream()
+                .map(each -> PresentFailure.hidesTurn(each.worker())
+                        ? stored.get(each.worker().name())
+                        : each)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     private static ServerResponse json(PageRequest page, List<WorkerResource> workers, long total, Instant now) {

@@ -30,10 +30,11 @@ public final class PresentFailure {
 
     /** Null if the worker is not failing. */
     static @Nullable Failure of(EntryColumns workers, int slot) {
-        return attempts(workers, slot) == 0
-                ? null
-                : WorkerEntry.of(shownIn(workers.asStored(slot), workers.firstMessage(slot)))
-                        .failure();
+        if (attempts(workers, slot) == 0) {
+            return null;
+        }
+        WorkerEntry entry = workers.entry(slot);
+        return entry.isFailing() ? entry.failure() : ofMessage(entry, workers.firstMessage(slot));
     }
 
     /** Whether the worker is failing, and is in the {@link FailureGroup} with this cause. The cause 0 is any. */
@@ -45,11 +46,10 @@ public final class PresentFailure {
         return failure != null && FailureGroup.includes(cause, failure.cause());
     }
 
-    /** A worker whose failure is that of its first message, if only that message fails. A roster must not keep it. */
-    public static WorkerSnapshot shownIn(WorkerSnapshot worker, @Nullable Envelope first) {
-        WorkerEntry entry = WorkerEntry.of(worker);
-        if (entry.isFailing() || first == null || first.attempts() == 0) {
-            return worker;
+    /** The failure of the first message of a worker; null if there is none. */
+    public static @Nullable Failure ofMessage(WorkerEntry entry, @Nullable Envelope first) {
+        if (first == null || first.attempts() == 0) {
+            return null;
         }
         String prefix = first.message().type() + ": ";
         long lastAt = History.lines(entry.history())
@@ -59,20 +59,34 @@ public final class PresentFailure {
                 .orElse(0);
         // A mailbox keeps no stack trace, so the types of the message and of the exception stand for the place
         int place = (prefix + first.failure().split(":", 2)[0]).hashCode();
-        EntryBuilder shown = new EntryBuilder(entry);
-        shown.failure = new Failure(
+        return new Failure(
                 first.attempts(),
                 History.NO_DUE_TIME,
                 first.failingSince(),
                 Math.max(lastAt, first.failingSince()),
                 prefix + first.failure(),
                 FailureGroup.cause(place, first.failure(), first.name()));
-        return new WorkerSnapshot(
-                worker.name(), shown.build(), worker.enlistedAt(), worker.turns(), worker.nextTurnAt(), 0, null);
     }
 
-    /** Whether {@link #shownIn} has taken a failure from a message. */
-    public static boolean isOfMessage(Failure failure) {
-        return failure.dueAt() == History.NO_DUE_TIME;
+    /**
+     * A snapshot whose entry has the present failure, even if that is the failure of a message. The pager needs it for
+     * an order by failures, because it ranks the workers of all rosters by their snapshots.
+     */
+    static WorkerSnapshot forRanking(EntryColumns workers, int slot) {
+        WorkerSnapshot worker = workers.asStored(slot);
+        Failure failure = of(workers, slot);
+        if (failure == null) {
+            return worker;
+        }
+        EntryBuilder entry = new EntryBuilder(WorkerEntry.of(worker));
+        entry.failure = failure;
+        return new WorkerSnapshot(
+                worker.name(), entry.build(), worker.enlistedAt(), worker.turns(), worker.nextTurnAt(), 0, null);
+    }
+
+    /** Whether {@link #forRanking} has replaced the last failure of the turn by that of a message. */
+    public static boolean hidesTurn(WorkerSnapshot worker) {
+        Failure failure = WorkerEntry.of(worker).failure();
+        return failure != null && failure.dueAt() == History.NO_DUE_TIME;
     }
 }

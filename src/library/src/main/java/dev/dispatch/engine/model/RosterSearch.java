@@ -86,10 +86,8 @@ final class RosterSearch {
                 matching, skipped, found.map(each -> snapshot(each.slot())).toList());
     }
 
-    /** The pager ranks the workers of all rosters by their snapshots, so a snapshot must have what decides its rank. */
     private WorkerSnapshot snapshot(int slot) {
-        WorkerSnapshot worker = workers.asStored(slot);
-        return failureSign == 0 ? worker : PresentFailure.shownIn(worker, workers.firstMessage(slot));
+        return failureSign == 0 ? workers.asStored(slot) : PresentFailure.forRanking(workers, slot);
     }
 
     private IntStream selected(int interval) {

@@ -276,9 +276,10 @@ class MessagesApiTests {
                 {"causes": [{"workers": 2, "message": "Deposit: IllegalStateException: The bank is busy"}]}""");
         String cause = get("kinds/wallets").at("/causes/0/cause").stringValue();
         assertThat(call("workers/wallets/Zed")).bodyJson().isLenientlyEqualTo("""
-                {"failures": 1, "lastOutcome": {"succeeded": false}, "lastFailure": {"cause": "%s", "ofMessage": true}}""".formatted(cause));
+                {"failures": 0, "lastFailure": null, "messageFailure": {"attempts": 1, "cause": "%s"}}""".formatted(cause));
         assertThat(values("workers/wallets?cause=" + cause, "name")).containsExactly("Yan", "Zed");
         assertThat(values("workers/wallets?sort=health", "name")).containsExactly("Yan", "Zed", "Ada");
+        assertThat(get("workers/wallets?sort=health").findValues("lastFailure")).allMatch(JsonNode::isNull);
         assertThat(values("workers/wallets?sort=failures&size=2", "name")).containsExactly("Ada", "Yan");
         assertThat(wallets.count(WorkerQuery.all().status(WorkerQuery.Condition.FAILING)))
                 .isEqualTo(2);
@@ -286,7 +287,7 @@ class MessagesApiTests {
 
         assertChanges(MAILBOX + "/discard", Map.of("name", "Zed", "all", true), 1, 0);
         assertThat(values("workers/wallets?status=failing", "name")).containsExactly("Yan");
-        assertThat(get("workers/wallets/Zed").get("lastFailure").isNull()).isTrue();
+        assertThat(get("workers/wallets/Zed").get("messageFailure").isNull()).isTrue();
     }
 
     @Test
