@@ -127,6 +127,7 @@ class WorkersWebTests {
                         "failures",
                         "lastOutcome",
                         "lastFailure",
+                        "messageFailure",
                         "host",
                         "turns",
                         "ended",
