@@ -169,7 +169,7 @@ class PatternsIT {
         moveFarReminder(now.plusSeconds(3600), now.plusSeconds(1));
         moveFarReminder(now.plusSeconds(2), now.plusSeconds(6));
 
-        Instant due = Instant.now().plusMillis(trips.size() % 2 * 500);
+        Instant due = Instant.now().plusMillis(trips.size() % 2 * 500L);
         int raced = remindFar(due);
         if (cluster.post("/far-reminders/%d/cancel".formatted(raced)).asBoolean()) {
             cancelledNotes.add("far-" + raced);
