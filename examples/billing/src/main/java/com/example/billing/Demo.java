@@ -19,8 +19,8 @@ import org.springframework.stereotype.Component;
 class Demo implements ApplicationRunner {
     private static final long PRICE = 900;
     private static final List<String> CUSTOMERS = List.of(
-            "Alice", "Bruno", "Chen", "Dara", "Emil", "Farah", "Goran", "Hana", "Ivan", "Jade",
-            "Kofi", "Lena", "Mateo", "Nora", "Omar", "Priya", "Quinn", "Rosa", "Sven", "Tara");
+            "Alice", "Bruno", "Chen", "Dara", "Emil", "Farah", "Goran", "Hana", "Ivan", "Jade", "Kofi", "Lena", "Mateo",
+            "Nora", "Omar", "Priya", "Quinn", "Rosa", "Sven", "Tara");
 
     private final Workers<Subscription> subscriptions;
 
@@ -43,7 +43,10 @@ class Demo implements ApplicationRunner {
     @Recurring(name = "sample-payments", every = "5s")
     void pay(Turn turn) {
         for (String customer : CUSTOMERS) {
-            if (subscriptions.find(customer).filter(found -> found.state().balance() < 0).isPresent()) {
+            if (subscriptions
+                    .find(customer)
+                    .filter(found -> found.state().balance() < 0)
+                    .isPresent()) {
                 subscriptions.afterTurn(turn).send(customer, new Subscription.Payment(turn.id(), PRICE));
             }
         }

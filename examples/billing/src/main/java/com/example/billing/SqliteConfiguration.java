@@ -6,7 +6,10 @@ import org.springframework.context.annotation.Profile;
 import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.support.SQLExceptionTranslator;
 
-/** Lets Spring recognize a violated constraint on SQLite, which reports no standard SQL state. PostgreSQL does not need this class. */
+/**
+ * Lets Spring recognize a violated constraint on SQLite, which reports no standard SQL state. PostgreSQL does not need
+ * this class.
+ */
 @Configuration
 @Profile("default")
 class SqliteConfiguration {
@@ -14,6 +17,7 @@ class SqliteConfiguration {
 
     @Bean
     SQLExceptionTranslator sqliteExceptionTranslator() {
-        return (task, sql, e) -> e.getErrorCode() == SQLITE_CONSTRAINT ? new DataIntegrityViolationException(task, e) : null;
+        return (task, sql, e) ->
+                e.getErrorCode() == SQLITE_CONSTRAINT ? new DataIntegrityViolationException(task, e) : null;
     }
 }

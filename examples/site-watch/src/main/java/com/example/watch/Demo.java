@@ -8,8 +8,8 @@ import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Component;
 
 /**
- * Sample sites for {@code bin/example}: each instance adds its own pages, so the others report it when it is killed. Delete this class in your
- * copy.
+ * Sample sites for {@code bin/example}: each instance adds its own pages, so the others report it when it is killed.
+ * Delete this class in your copy.
  */
 @Component
 @Profile("demo")

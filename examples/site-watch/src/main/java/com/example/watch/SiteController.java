@@ -31,7 +31,8 @@ class SiteController {
     @PostMapping("/sites")
     void watch(@RequestParam String name, @RequestParam URI url) {
         if (name.length() > 64 || !name.matches("[\\w.-]+( [\\w.-]+)*")) {
-            throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "A name has up to 64 ASCII letters, digits and single spaces");
+            throw new ResponseStatusException(
+                    HttpStatus.BAD_REQUEST, "A name has up to 64 ASCII letters, digits and single spaces");
         }
         if (url.getHost() == null || !List.of("http", "https").contains(url.getScheme())) {
             throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "Not a web address: " + url);

@@ -29,7 +29,9 @@ class SiteService {
                 return false;
             }
             // An operator has terminated the worker in the console, which leaves its row
-            jdbc.sql("UPDATE sites SET url = ? WHERE name = ?").params(url, name).update();
+            jdbc.sql("UPDATE sites SET url = ? WHERE name = ?")
+                    .params(url, name)
+                    .update();
         }
         workers.onCommit().put(name, new Site(url, 0, "Not checked yet"));
         return true;
