@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries the commands and queries of one kind to the owners of its rosters, and retries them for ten seconds at most.
- * A retried command keeps its id, so it is executed once. Thread-safe.
+ * A retried command keeps its id, so it is executed once. A change of many rosters may take longer, as long as their
+ * saves make progress. Thread-safe.
  *
  * <p>A change returns when the backups have it. With a store, it also waits for its save, as far as
  * {@code dispatch.store.acknowledge} asks for that. With {@code prefer-stored}, a change also succeeds during an
@@ -194,22 +195,27 @@ public class ReplicatingClient implements RosterClient {
 
     private void await(List<CommandDelivery> all, long start) throws CommandDelivery.Failure {
         List<CommandDelivery> open = new ArrayList<>(all);
+        long progressAt = start;
         while (!open.isEmpty()) {
             open.get(0).awaitBriefly();
             for (Iterator<CommandDelivery> each = open.iterator(); each.hasNext(); ) {
                 if (each.next().isAcknowledged()) {
                     each.remove();
+                    progressAt = nanoTime().getAsLong();
                 }
             }
             if (!open.isEmpty()) {
-                repeat(open, start);
+                repeat(open, start, progressAt);
             }
         }
     }
 
-    private void repeat(List<CommandDelivery> open, long start) throws CommandDelivery.Failure {
+    private void repeat(List<CommandDelivery> open, long start, long progressAt) throws CommandDelivery.Failure {
         Permit permit = gate().permit();
-        boolean isLate = nanoTime().getAsLong() - start > CallTimes.TIMEOUT.toNanos();
+        long now = nanoTime().getAsLong();
+        // After the timeout, a further copy might arrive when the command has expired. But saves can still come
+        boolean mayRepeat = now - start <= CallTimes.TIMEOUT.toNanos();
+        boolean isLate = now - progressAt > CallTimes.TIMEOUT.toNanos();
         if (permit.isDenied() || isLate) {
             throw new CommandDelivery.Failure(permit.isGranted() ? open.get(0).waitReason() : permit.reason());
         }
@@ -220,7 +226,9 @@ public class ReplicatingClient implements RosterClient {
             if (!gate().hasEnoughInstances()) {
                 throw new CommandDelivery.Failure(gate().shortage());
             }
-            open.forEach(delivery -> delivery.sendIfDue(permit));
+            if (mayRepeat) {
+                open.forEach(delivery -> delivery.sendIfDue(permit));
+            }
         }
     }
 

@@ -21,6 +21,7 @@ import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.roster.Slice;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.Acknowledgment;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.RejectedWorker;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
@@ -28,6 +29,7 @@ import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.testing.TestSettings;
 import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,6 +62,29 @@ class ReplicatingClientTests {
 
         assertThat(cluster.millis).isEqualTo(3_000);
         assertThat(cluster.received).hasSizeGreaterThan(2);
+    }
+
+    @Test
+    void changeOfSeveralRostersOutlastsTheTimeoutWhileTheirSavesMakeProgress() {
+        Map<Integer, RosterCommand<Integer>> commands =
+                Map.of(0, FakeCluster.enlistCommand("Ada"), 1, FakeCluster.enlistCommand("Bob"));
+        List<Object> receivedInTime = new ArrayList<>();
+        cluster.duringWait = () -> {
+            List<Acknowledgment> waiting =
+                    Objects.requireNonNull(cluster.roster().checkpoint()).acknowledgments();
+            if (cluster.millis >= 16_000) {
+                cluster.acknowledgments.receive(waiting);
+            } else if (cluster.millis >= 11_000 && receivedInTime.isEmpty()) {
+                receivedInTime.addAll(cluster.received);
+            } else if (cluster.millis >= 8_000) {
+                cluster.acknowledgments.receive(waiting.subList(0, 1));
+            }
+        };
+
+        assertThat(client("stored", cluster.acknowledgments).change(commands)).isEqualTo(2);
+
+        assertThat(cluster.millis).isGreaterThanOrEqualTo(16_000);
+        assertThat(cluster.received).as("no copy follows after the timeout").hasSameSizeAs(receivedInTime);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.model.roster;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,8 @@ public record WorkerSelection(
     }
 
     public Predicate<String> selectsName() {
-        return search == null ? names::contains : new WorkerSearch(search, WorkerOrder.NAME, false, null)::matches;
+        return search == null
+                ? new HashSet<>(names)::contains
+                : new WorkerSearch(search, WorkerOrder.NAME, false, null)::matches;
     }
 }
