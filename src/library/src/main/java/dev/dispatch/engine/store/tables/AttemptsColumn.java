@@ -25,8 +25,13 @@ record AttemptsColumn(
                     + "(CRASHES\t(?<crashes>\\d{1,9})\n)?"
                     + "(RUNNING\t(?<instance>.*)\t(?<dueAt>-?\\d+)\t(?<since>-?\\d+)\t(?<isReceiving>true|false)\n)?");
 
+    private static final AttemptsColumn EMPTY = parse("");
+
     static AttemptsColumn read(@Nullable String text) {
-        String lines = Objects.toString(text, "");
+        return text == null ? EMPTY : parse(text);
+    }
+
+    private static AttemptsColumn parse(String lines) {
         Matcher head = HEAD.matcher(lines);
         var _ = head.lookingAt(); // always true
         ManualRuns runs = head.group("addsTurn") == null

@@ -128,11 +128,11 @@ enum WorkerColumn {
         return values;
     }
 
-    /** Builds the worker of a row that has all columns. */
+    /** Builds the worker of a row that begins with {@linkplain #ALL all columns}, in their order. */
     static WorkerSnapshot read(ResultSet row) throws SQLException {
         AttemptsColumn attempts = AttemptsColumn.read(ATTEMPTS.getString(row));
         WorkerEntry entry = new WorkerEntry(
-                readState(row),
+                state(STATE.getString(row), EXACT_STATE.getString(row)),
                 VERSION.getLong(row),
                 LAST_TURN_AT.getLongOr(row, WorkerEntry.NO_TURN),
                 TOOK_MILLIS.getInt(row),
@@ -158,9 +158,7 @@ enum WorkerColumn {
     }
 
     /** Returns the exact state. If somebody has edited the column {@code state} by hand, that edit wins. */
-    static byte[] readState(ResultSet row) throws SQLException {
-        String state = STATE.getString(row);
-        String exact = EXACT_STATE.getString(row);
+    static byte[] state(String state, @Nullable String exact) {
         return (exact != null && QueryableJson.of(exact).equals(state) ? exact : state)
                 .getBytes(StandardCharsets.UTF_8);
     }
@@ -188,11 +186,11 @@ enum WorkerColumn {
     }
 
     private String getString(ResultSet row) throws SQLException {
-        return row.getString(sqlName);
+        return row.getString(ordinal() + 1);
     }
 
     private int getInt(ResultSet row) throws SQLException {
-        return row.getInt(sqlName);
+        return row.getInt(ordinal() + 1);
     }
 
     private boolean getFlag(ResultSet row) throws SQLException {
@@ -200,7 +198,7 @@ enum WorkerColumn {
     }
 
     private long getLong(ResultSet row) throws SQLException {
-        return row.getLong(sqlName);
+        return row.getLong(ordinal() + 1);
     }
 
     private long getLongOr(ResultSet row, long ifNull) throws SQLException {

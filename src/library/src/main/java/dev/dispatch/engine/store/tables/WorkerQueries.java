@@ -54,7 +54,7 @@ public final class WorkerQueries {
         return database.query(jdbc -> jdbc.query(
                 "SELECT state, exact_state FROM dispatch_workers WHERE kind = ? AND ended_at IS NULL ORDER BY roster, name"
                         + database.dialect().limit(SAMPLE_SIZE),
-                (row, index) -> WorkerColumn.readState(row),
+                (row, index) -> WorkerColumn.state(row.getString(1), row.getString(2)),
                 kind));
     }
 
