@@ -96,6 +96,12 @@ final class KindDirectory {
                 .toList();
     }
 
+    /** Cheaper than {@link #kindsOf}, because each kind asks this every few seconds. */
+    private static boolean hasKind(Member member, String kind) {
+        String lines = member.getAttributes().getOrDefault(MemberConfig.KINDS, "");
+        return lines.startsWith(kind + "\t") || lines.contains("\n" + kind + "\t");
+    }
+
     Map<UUID, List<String>> jobsByMember() {
         return takingTurns().collect(Collectors.toMap(Member::getUuid, member -> names(member, MemberConfig.JOBS)));
     }
@@ -107,7 +113,7 @@ final class KindDirectory {
     /** The processes of the instances that run a kind, the youngest last. */
     List<UUID> processesWith(String kind) {
         return takingTurns()
-                .filter(member -> kindsOf(member).contains(kind))
+                .filter(member -> hasKind(member, kind))
                 .map(MemberConfig::processOf)
                 .toList();
     }

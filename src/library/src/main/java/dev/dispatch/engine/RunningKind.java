@@ -179,6 +179,7 @@ public final class RunningKind {
     /** Starts the loop. It maintains the rosters of this instance and answers callers, but takes no scheduled turns. */
     void start(ClusterMonitor monitor) {
         monitor.subscribe(loop::noticeChange);
+        rosters.onLoad(loop::noticeChange);
         loop.start();
         if (hasBean()) {
             loop.answerCallsOnly();

@@ -32,22 +32,22 @@ import org.jspecify.annotations.Nullable;
 enum PlantedBug {
     NONE(null, null, 0),
     /** Save: a commit does not check the stored mark. */
-    SAVE_IGNORES_MARK(Invariant.STORED_STATE_STAYS, FaultScript.LATE_COMMITS, 1),
+    SAVE_IGNORES_MARK(Invariant.STORED_STATE_STAYS, FaultScript.LATE_COMMITS, 2),
     /**
      * Save: a commit checks the mark, but not the epoch. So a former owner can commit after the new owner has compared
      * its roster.
      */
-    SAVE_IGNORES_EPOCH(Invariant.COMPARED_ROSTER_STAYS_CURRENT, FaultScript.COMMIT_AFTER_TAKEOVER, 2),
+    SAVE_IGNORES_EPOCH(Invariant.COMPARED_ROSTER_STAYS_CURRENT, FaultScript.COMMIT_AFTER_TAKEOVER, 1),
     /** Compare: a roster stays although it has not passed through the stored mark. */
-    COMPARE_KEEPS_STALE_ROSTER(Invariant.STORE_CATCHES_UP, FaultScript.STALE_BACKUP_TAKES_OVER, 3),
+    COMPARE_KEEPS_STALE_ROSTER(Invariant.STORE_CATCHES_UP, FaultScript.STALE_BACKUP_TAKES_OVER, 1),
     /** Calls: a call returns before the store has it. */
-    CALL_SKIPS_STORE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.CRASH_OF_ALL, 3),
+    CALL_SKIPS_STORE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.CRASH_OF_ALL, 1),
     /** Calls: a copy of a command also runs on a later load of its roster. */
     CALL_IGNORES_LOAD(Invariant.CALL_TAKES_EFFECT_ONCE, FaultScript.RELOAD_DURING_CALLS, 2),
     /** Calls: a copy of a command also runs after its roster has forgotten the command. */
-    CALL_IGNORES_DEADLINE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.VERY_LATE_CALLS, 2),
+    CALL_IGNORES_DEADLINE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.VERY_LATE_CALLS, 1),
     /** Gate: an instance goes on acting after a loss or a freeze. */
-    GATE_STAYS_OPEN(Invariant.COMMITTED_TURN_STAYS, FaultScript.SPLIT_FROM_DATABASE, 1),
+    GATE_STAYS_OPEN(Invariant.COMMITTED_TURN_STAYS, FaultScript.SPLIT_FROM_DATABASE, 2),
     /** Member list: an instance takes all instances outside its view for dead. */
     LIST_DROPS_THE_LIVING(Invariant.NOBODY_IS_DELISTED, FaultScript.ISOLATED_START, 2),
     /** Member list: a side with less than half never gets the list. */
@@ -71,16 +71,16 @@ enum PlantedBug {
     /** A roster forgets that an attempt runs. */
     ATTEMPT_IS_FORGOTTEN(Invariant.ONE_ATTEMPT_AT_A_TIME, FaultScript.LATE_COMMITS, 1),
     /** A result is committed although another attempt has begun since. */
-    COMMIT_WITHOUT_TOKEN(Invariant.RETRY_KEEPS_ITS_ID, FaultScript.REPEATED_EXCHANGES, 1),
+    COMMIT_WITHOUT_TOKEN(Invariant.RETRY_KEEPS_ITS_ID, FaultScript.REPEATED_EXCHANGES, 14),
     /** An update replaces a state that has changed since the caller read it. */
     UPDATE_IGNORES_REVISION(Invariant.COMMIT_FOLLOWS_ITS_STATE, FaultScript.VERY_LATE_CALLS, 2),
     /** A row of the outbox is deleted, although its save is refused. */
-    DELETE_BEFORE_SAVE(Invariant.OUTBOX_ROW_TAKES_EFFECT, FaultScript.REFUSED_SAVE_OF_OUTBOX, 3),
+    DELETE_BEFORE_SAVE(Invariant.OUTBOX_ROW_TAKES_EFFECT, FaultScript.REFUSED_SAVE_OF_OUTBOX, 7),
     /** The effect of a row is saved, and the row stays. */
     RECEIPT_IS_LOST(Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE, FaultScript.LATE_COMMITS, 1),
 
     /** The save of an erasure leaves the waiting rows of the outbox. */
-    ERASURE_KEEPS_OUTBOX(Invariant.ERASED_WORKER_IS_GONE, FaultScript.ERASURES, 2),
+    ERASURE_KEEPS_OUTBOX(Invariant.ERASED_WORKER_IS_GONE, FaultScript.ERASURES, 1),
     /** A roster forgets that it has accepted a send, and accepts a late copy too. */
     SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 30),
 
@@ -100,7 +100,7 @@ enum PlantedBug {
     REMOVAL_IS_NOT_SAVED(Invariant.EFFECT_IS_SAVED_WITH_REMOVAL, FaultScript.CRASH_AFTER_SAVE_OF_FOLLOW_UPS, 1),
 
     /** A load restores the newest message first. */
-    LOAD_REVERSES_MAILBOX(Invariant.MESSAGES_KEEP_THEIR_ORDER, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 1),
+    LOAD_REVERSES_MAILBOX(Invariant.MESSAGES_KEEP_THEIR_ORDER, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 3),
 
     /** The check of a key reads only the store. */
     UNSAVED_KEY_IS_IGNORED(Invariant.KEY_TAKES_EFFECT_ONCE, FaultScript.KEY_REPEATS_BEFORE_SAVE, 1),

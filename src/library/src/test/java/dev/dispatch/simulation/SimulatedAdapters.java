@@ -109,6 +109,11 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         methods.put("own", none -> instance.member.own());
         methods.put("areOfApplication", none -> true);
         methods.put("isServed", none -> true);
+        methods.put("isBacklogged", none -> false);
+        methods.put("announceLoad", none -> {
+            instance.loop.noticeChange();
+            return null;
+        });
         methods.put("areStored", none -> world.scenario.hasStore());
         methods.put(
                 "owner",

@@ -82,7 +82,7 @@ final class SimulatedInstance {
     private final @Nullable SimulatedStore store;
 
     private final ClusterMonitor watch;
-    private final TurnLoop<State> loop;
+    final TurnLoop<State> loop;
     private final SimulatedThread stepping;
     private final SimulatedThread watching;
 

@@ -196,7 +196,9 @@ public final class RosterRequests {
 
     private Pending repeatIfDue(Request<?> request, Pending earlier) {
         long now = nanoTime.getAsLong();
-        if (earlier.answer().isDone() || now - earlier.repeatAt() < 0) {
+        if (earlier.answer().isDone()
+                || now - earlier.repeatAt() < 0
+                || rosters.of(request.roster().kind()).isBacklogged()) {
             return new Pending(earlier.answer(), earlier.firstSentAt(), earlier.repeatAt(), now);
         }
         return new Pending(

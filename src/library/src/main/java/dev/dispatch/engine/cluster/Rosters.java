@@ -18,6 +18,7 @@ import dev.dispatch.engine.instances.Gate;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.member.MemberConfig;
 import dev.dispatch.engine.member.internals.HazelcastInternals;
+import dev.dispatch.engine.member.transport.BatchScope;
 import dev.dispatch.engine.member.transport.EntryId;
 import dev.dispatch.engine.member.transport.Transport;
 import dev.dispatch.engine.model.WorkerRoster;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -59,6 +61,7 @@ public class Rosters {
     private final Transport transport;
     private final Map<Integer, EntryId> entries = new HashMap<>();
     private volatile boolean isServed = true;
+    private volatile Runnable loadListener = () -> {};
 
     /**
      * The rosters in a map.
@@ -133,7 +136,15 @@ public class Rosters {
 
     /** Asks for the sizes, deadlines and homes of rosters. Those that do not exist yet have no answer. */
     public CompletionStage<Map<Integer, RosterQuery.SweepReport>> sweep(Set<Integer> keys) {
-        return submit(keys, new RosterQuery.Sweep(instances.self().id()));
+        // Not by Hazelcast's operation for several keys, in which each partition hashes all keys
+        RosterQuery.Sweep sweep = new RosterQuery.Sweep(instances.self().id());
+        Map<Integer, RosterQuery.SweepReport> reports = new ConcurrentHashMap<>();
+        CompletableFuture<?>[] answers = BatchScope.call(() -> keys.stream()
+                .map(key -> submit(key, sweep)
+                        .thenAcceptAsync(report -> reports.computeIfAbsent(key, _ -> report), Runnable::run)
+                        .toCompletableFuture())
+                .toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(answers).thenApply(_ -> reports);
     }
 
     /** Asks the rosters at other instances, which do not answer an instance that they have removed. */
@@ -142,7 +153,7 @@ public class Rosters {
         others.removeAll(own());
         return others.isEmpty()
                 ? CompletableFuture.failedStage(new IllegalStateException("No other instance has rosters"))
-                : sweep(others);
+                : submit(others, new RosterQuery.Sweep(instances.self().id()));
     }
 
     /** Whether rosters are loaded from a store, and saved in it. */
@@ -210,6 +221,20 @@ public class Rosters {
     /** How long a message of {@link #tell} has recently waited to be sent, as a moving average. */
     public long lagNanos() {
         return transport.lagNanos();
+    }
+
+    /** See {@link Transport#isBacklogged}. */
+    public boolean isBacklogged() {
+        return transport.isBacklogged();
+    }
+
+    /** Sets what runs when this instance has loaded some of these rosters. It must not block. */
+    public void onLoad(Runnable listener) {
+        loadListener = listener;
+    }
+
+    public void announceLoad() {
+        loadListener.run();
     }
 
     /** The members with a replica of a roster. A local read. */

@@ -4,6 +4,7 @@ import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.roster.RosterId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,16 @@ public final class ServedRosters {
     /** The rosters that this instance owns. A local read. */
     public Set<RosterId> own() {
         return ids(Rosters::own);
+    }
+
+    /** Tells the turn loops of these rosters that they are loaded. */
+    public void announceLoad(Collection<RosterId> loaded) {
+        loaded.stream().map(RosterId::kind).distinct().forEach(kind -> of(kind).announceLoad());
+    }
+
+    /** Whether this instance owns any roster. Cheaper than {@link #own}. */
+    public boolean ownsAny() {
+        return kinds.values().stream().anyMatch(rosters -> !rosters.own().isEmpty());
     }
 
     public Set<RosterId> all() {

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -162,6 +163,9 @@ public final class SaveLog {
      */
     private final List<Caller> callers = new ArrayList<>();
 
+    /** Where the loop of this process finds the present summary. It is not replicated. */
+    private @Nullable AtomicReference<@Nullable Summary> cache;
+
     /**
      * Creates the log of a roster that is loaded at a stored mark. {@code load} is random, so no other load produces
      * the same marks.
@@ -194,6 +198,7 @@ public final class SaveLog {
     /** Moves the mark, for a change with this fingerprint. */
     void advance(long change) {
         mark = mark.next(change);
+        clearCache();
     }
 
     /** Queues a worker for the next save, also one that was rejected before; {@code ended} is null if it lives. */
@@ -330,6 +335,7 @@ public final class SaveLog {
 
     /** Forgets what the store has, if {@code found} is the mark of a checkpoint. Otherwise, tells what is wrong. */
     Comparison compare(Mark known, Mark found, long epoch, Mailboxes mailboxes) {
+        clearCache();
         boolean isLoaded = comparedIn != NOT_COMPARED;
         if (checkpoints.contains(found)) {
             markSaved(found, mailboxes);
@@ -442,6 +448,27 @@ public final class SaveLog {
                 rejected.size(),
                 workers.deferred.cardinality(),
                 workers.deferredBytes());
+    }
+
+    /**
+     * Puts the present summary into a cache if the store has all changes, and takes it out again at the next change. So
+     * the loop need not poll an idle roster.
+     */
+    public void cacheWhileSaved(Summary present, AtomicReference<@Nullable Summary> into) {
+        clearCache();
+        if (present.isLoaded()
+                && !present.needsSave()
+                && present.unsaved() + present.rejected() + present.deferred() == 0) {
+            cache = into;
+            into.set(present);
+        }
+    }
+
+    void clearCache() {
+        if (cache != null) {
+            cache.set(null);
+            cache = null;
+        }
     }
 
     /** The heap for the workers that have ended, and that only this log still keeps. */

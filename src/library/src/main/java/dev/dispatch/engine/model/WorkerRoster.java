@@ -251,6 +251,9 @@ public final class WorkerRoster {
     /** Tells the watcher that this object is no longer used. */
     public void discard() {
         turnLoop.announceReplacement();
+        if (changes.hasStore()) {
+            saveLog().clearCache();
+        }
     }
 
     // The outbox

@@ -343,7 +343,7 @@ public final class CommitLoop implements Committer {
         if (!isLast) {
             return backoffMillis;
         }
-        return !hasLostRows && maySkipLastSave() ? DONE : MIN_BACKOFF_MILLIS;
+        return MIN_BACKOFF_MILLIS; // the store may lack frequent turns even if no change counts as unsaved
     }
 
     private long loadAndSave(boolean isLast) {
@@ -362,8 +362,12 @@ public final class CommitLoop implements Committer {
         if (isLast) {
             return continueLastSave(permit) ? DONE : RETRY_MILLIS;
         }
-        boolean isReview = isReviewRequested.getAndSet(false) || nextReview.isDue();
+        boolean isRequested = isReviewRequested.getAndSet(false);
+        boolean isReview = isRequested || nextReview.isDue();
         if (isReview) {
+            if (isRequested || nextComparison.isDue()) {
+                owned.clearCaches();
+            }
             review(permit);
         }
         saveWaiting(permit);
@@ -402,6 +406,7 @@ public final class CommitLoop implements Committer {
     private long standBy(boolean mayStop) {
         nextReview.shortenTo(0); // the first step with a permit begins with a review
         if (isMaintenanceDue()) {
+            owned.clearCaches();
             owned.refresh();
             if (mayStop && status.unsaved() == 0) {
                 return DONE;
@@ -658,8 +663,12 @@ public final class CommitLoop implements Committer {
         if (wentBack) {
             log.warn("{} has gone back in time; replacing its workers by those in memory", table.database().place);
         }
-        Map<RosterId, Summary> stale = new TreeMap<>(summaries);
-        stale.keySet().removeIf(id -> !Objects.equals(answers.get(id), Comparison.DIVERGED.ordinal()));
+        Map<RosterId, Summary> stale = new TreeMap<>();
+        answers.forEach((id, answer) -> {
+            if (answer == Comparison.DIVERGED.ordinal()) {
+                stale.put(id, Objects.requireNonNull(summaries.get(id)));
+            }
+        });
         unload(stale);
         if (answers.values().stream().anyMatch(answer -> answer != Comparison.PASSED.ordinal())) {
             nextReview.shortenTo(0);
@@ -722,6 +731,7 @@ public final class CommitLoop implements Committer {
         Map<RosterId, Boolean> installed =
                 requests.submit(served, id -> new RosterCommand.LoadRoster(Objects.requireNonNull(filled.get(id))));
         saveWithWaiting(installed.keySet(), permit);
+        rosters.announceLoad(installed.keySet()); // at once, because the next pages of the load can take long
     }
 
     /**
@@ -732,7 +742,7 @@ public final class CommitLoop implements Committer {
         long start = nanoTime.getAsLong();
         requestReview();
         while (loadedAsOf - start < 0
-                && !rosters.own().isEmpty()
+                && rosters.ownsAny()
                 && !isStopping()
                 && heapShortage() == null
                 && !permit().isDenied()
@@ -765,8 +775,7 @@ public final class CommitLoop implements Committer {
             return;
         }
         // Wake-up calls can get lost, so the relay also passes over the whole outbox, page by page. It reads a page
-        // only
-        // after the saves of a review, because those delete the rows that are applied already
+        // only after the saves of a review, because those delete the rows that are applied already
         if (isReview && relay.untilPass() == 0) {
             nextReview.shortenTo(relay.continuePass(owned.findMarks(rosters.own(), permit), requests));
         }
@@ -799,6 +808,7 @@ public final class CommitLoop implements Committer {
      * and this instance may have changed them after the owner's last save.
      */
     private boolean continueLastSave(Permit permit) {
+        owned.clearCaches();
         Map<RosterId, Summary> summaries = owned.refresh().given();
         if (repairLostRows()) {
             hasLastSaveBegun = false;
@@ -854,11 +864,6 @@ public final class CommitLoop implements Committer {
      */
     private SaveCommand<Summary> lastSummaryCommand(RosterId id) {
         return owned.wasOwnedRecently(id) ? new SaveCommand.QueueDeferredChanges() : new SaveCommand.Summarize();
-    }
-
-    /** Frequent turns do not count as unsaved changes, so the store may lack some turns even if that count is zero. */
-    private boolean maySkipLastSave() {
-        return false;
     }
 
     // Rare cases

@@ -10,15 +10,19 @@ import dev.dispatch.engine.model.SaveLog.Summary;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.Mark;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the {@link CommitLoop} knows about the rosters that its instance owns: their summaries as of the last
@@ -35,12 +39,17 @@ final class OwnedRosters {
     private final StoreStatus status;
     private final LongSupplier nanoTime;
 
-    private Set<RosterId> ids = Set.of();
+    /** The rosters that this instance owns, in their order. Each keeps its summary here for as long as it is idle. */
+    private Map<RosterId, AtomicReference<@Nullable Summary>> caches = Map.of();
+
+    private long refreshedAt;
 
     /** The latest summary of each roster. A roster that answers late keeps its earlier summary. */
-    private final Map<RosterId, Summary> summaries = new TreeMap<>();
+    private final Map<RosterId, Summary> summaries = new HashMap<>();
 
-    /** The {@code nanoTime} at which this instance last owned each roster. */
+    private Set<RosterId> loaded = Set.of();
+
+    /** The {@code nanoTime} at which this instance last owned each roster that has moved away. */
     private final Map<RosterId, Long> ownedAt = new HashMap<>();
 
     /**
@@ -64,27 +73,59 @@ final class OwnedRosters {
     }
 
     /**
-     * Asks each roster for its summary, and reports the unsaved changes to the {@link StoreStatus}. Returns the answers
-     * that came in time.
+     * Asks the rosters that may have changed for their summaries, and reports the unsaved changes to the
+     * {@link StoreStatus}. Returns the summaries of idle rosters, and the answers that came in time.
      */
     Answers<RosterId, Summary> refresh() {
-        Long now = nanoTime.getAsLong();
-        ids = rosters.own();
-        ids.forEach(id -> ownedAt.put(id, now));
-        Answers<RosterId, Summary> answers =
-                requests.ask(new TreeSet<>(ids), id -> new RosterRequests.Request<>(id, new SaveCommand.Summarize()));
-        summaries.putAll(answers.given());
-        summaries.keySet().removeIf(id -> !ids.contains(id) || answers.absent().contains(id));
+        updateOwn();
+        Map<RosterId, Summary> given = new HashMap<>();
+        Map<RosterId, SaveCommand.Summarize> questions = new LinkedHashMap<>();
+        caches.forEach((id, cache) -> {
+            Summary idle = cache.get();
+            if (idle != null) {
+                given.put(id, idle);
+            } else {
+                questions.put(id, new SaveCommand.Summarize(cache));
+            }
+        });
+        Answers<RosterId, Summary> answers = requests.ask(
+                questions.keySet(), id -> new RosterRequests.Request<>(id, Objects.requireNonNull(questions.get(id))));
+        given.putAll(answers.given());
+        rosters.announceLoad(answers.given().keySet().stream()
+                .filter(id -> Objects.requireNonNull(given.get(id)).isLoaded() && !loaded.contains(id))
+                .toList());
+        summaries.putAll(given);
+        answers.absent().forEach(summaries::remove);
+        loaded = select(Summary::isLoaded);
         status.report(summaries, nanoTime.getAsLong());
-        return answers;
+        return new Answers<>(given, answers.absent());
+    }
+
+    private void updateOwn() {
+        Set<RosterId> own = rosters.own();
+        if (!own.equals(caches.keySet())) {
+            Map<RosterId, AtomicReference<@Nullable Summary>> former = caches;
+            former.keySet().forEach(id -> ownedAt.put(id, refreshedAt));
+            caches = new LinkedHashMap<>();
+            own.stream().sorted().forEach(id -> caches.put(id, former.getOrDefault(id, new AtomicReference<>())));
+            summaries.keySet().retainAll(own);
+        }
+        refreshedAt = nanoTime.getAsLong();
+    }
+
+    /**
+     * Makes the next refresh ask all rosters. A roster does not clear its cache when Hazelcast replaces it by a copy.
+     */
+    void clearCaches() {
+        caches.values().forEach(cache -> cache.set(null));
     }
 
     Set<RosterId> ids() {
-        return ids;
+        return caches.keySet();
     }
 
     Set<RosterId> loaded() {
-        return select(Summary::isLoaded);
+        return loaded;
     }
 
     Set<RosterId> withRejectedWorkers() {
@@ -92,14 +133,13 @@ final class OwnedRosters {
     }
 
     private Set<RosterId> select(Predicate<Summary> condition) {
-        return summaries.entrySet().stream()
-                .filter(each -> condition.test(each.getValue()))
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toCollection(TreeSet::new));
+        return ids().stream()
+                .filter(id -> summaries.get(id) instanceof Summary summary && condition.test(summary))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     boolean wasOwnedRecently(RosterId id) {
-        Long time = ownedAt.get(id);
+        Long time = caches.containsKey(id) ? Long.valueOf(refreshedAt) : ownedAt.get(id);
         return time != null && nanoTime.getAsLong() - time < RECENT_NANOS;
     }
 
@@ -123,12 +163,12 @@ final class OwnedRosters {
      */
     Map<RosterId, Mark> findMarks(Set<RosterId> wanted, Permit permit) {
         forgetMarksOfOtherPermit(permit);
-        Set<RosterId> unknown = new TreeSet<>(wanted);
-        unknown.removeIf(marks::containsKey);
+        List<RosterId> unknown =
+                wanted.stream().filter(id -> !marks.containsKey(id)).sorted().toList();
         // A request for summaries could get a late answer to the same request of the review
         marks.putAll(requests.submit(
                 unknown, id -> new WorkerCommand.IfCompared<>(permit.since(), new WorkerCommand.FindStoredMark())));
-        Map<RosterId, Mark> found = new TreeMap<>();
+        Map<RosterId, Mark> found = new HashMap<>();
         wanted.forEach(id -> found.computeIfAbsent(id, marks::get));
         return found;
     }

@@ -62,6 +62,7 @@ final class TurnSaveRate {
         return summaries.entrySet().stream()
                 .filter(roster -> roster.getValue().deferred() > 0)
                 .map(Map.Entry::getKey)
+                .sorted()
                 .toList();
     }
 }

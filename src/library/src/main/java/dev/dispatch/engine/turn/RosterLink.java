@@ -441,11 +441,13 @@ final class RosterLink {
 
     /**
      * Enforces the timeouts of the exchange and of the attempts, and gives back the attempts whose threads have died.
+     *
+     * @param isBacklogged whether the exchange may still wait at this instance. It is not repeated then
      */
-    void enforceTimeouts(long now) {
+    void enforceTimeouts(long now, boolean isBacklogged) {
         needsSync |= attempts.removeAbandoned();
         deliverAt = unsentResults.isEmpty() ? deliverAt : Math.min(deliverAt, now); // the clock may have stepped back
-        if (inFlight != null && Math.abs(now - sentAt()) > timeoutMillis) {
+        if (inFlight != null && !isBacklogged && Math.abs(now - sentAt()) > timeoutMillis) {
             Exchange fetching = requestedTurns() > 0 ? awaited() : null;
             adaptTimeout(now);
             resync();

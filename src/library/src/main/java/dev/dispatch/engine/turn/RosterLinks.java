@@ -22,7 +22,7 @@ import org.springframework.util.ErrorHandler;
  *
  * <p>A roster normally announces a new deadline to the turn loop. But after a load, move or merge, the roster does not
  * know that loop. So this class also polls the rosters of this instance, which is called a sweep. The sweeps back off
- * while they find no such roster.
+ * while they find no such roster. They do not poll for a missing roster, because its load is announced.
  *
  * <p>Only the thread of the {@link TurnLoop} calls this class, except for {@link #invalidate}.
  */
@@ -44,6 +44,9 @@ final class RosterLinks {
     private final ErrorHandler failures;
     private volatile boolean isOutdated = true;
 
+    /** Whether rosters may have moved since the links last learned their owners. */
+    private volatile boolean areOwnersOutdated = true;
+
     private Set<Integer> swept = Set.of();
     private long sweptAt;
     private long sweepPause = MIN_SWEEP_PAUSE_MILLIS;
@@ -58,6 +61,7 @@ final class RosterLinks {
 
     /** Notes that rosters may have moved, or were replaced. Any thread may call this method. */
     void invalidate() {
+        areOwnersOutdated = true;
         isOutdated = true;
     }
 
@@ -83,13 +87,14 @@ final class RosterLinks {
 
     /** Finds rosters that have moved, but sends nothing to them. */
     void refreshLocally() {
-        if (isOutdated) {
+        if (areOwnersOutdated) {
             updateOwners();
         }
     }
 
     /** Returns the keys of the rosters that this instance owns. */
     private Set<Integer> updateOwners() {
+        areOwnersOutdated = false;
         Set<Integer> own = rosters.own();
         own.forEach(key -> byKey.computeIfAbsent(key, RosterLink::new));
         forEach(link -> link.setOwn(own.contains(link.key)));
@@ -97,6 +102,9 @@ final class RosterLinks {
     }
 
     long millisUntilSweep(long now) {
+        if (awaitsSweep && rosters.isBacklogged()) {
+            return SWEEP_TIMEOUT_MILLIS;
+        }
         return Math.max(sweepPause, awaitsSweep ? SWEEP_TIMEOUT_MILLIS : 0) - Math.abs(now - sweptAt);
     }
 
@@ -120,7 +128,7 @@ final class RosterLinks {
             return;
         }
         awaitsSweep = false;
-        if (reports.size() < own.size() || !reports.values().stream().allMatch(SweepReport::atHome)) {
+        if (!reports.values().stream().allMatch(SweepReport::atHome)) {
             sweepPause = MIN_SWEEP_PAUSE_MILLIS;
         }
         forEach(link -> link.onSweep(reports.get(link.key), nextToken));

@@ -778,7 +778,8 @@ public final class TurnLoop<S> {
     private void monitor(long now) {
         if (Math.abs(now - monitoredAt) >= MONITOR_MILLIS) {
             monitoredAt = now;
-            links.forEach(link -> link.enforceTimeouts(now));
+            boolean isBacklogged = client.rosters().isBacklogged();
+            links.forEach(link -> link.enforceTimeouts(now, isBacklogged));
             if (isKindPaused) {
                 metrics.resume(now); // turns that wait on purpose are not late
             }

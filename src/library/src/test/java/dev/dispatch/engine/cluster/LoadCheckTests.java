@@ -8,9 +8,9 @@ import static org.mockito.Mockito.when;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.Partition;
+import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.instances.Instances;
 import dev.dispatch.engine.member.transport.Transport;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -20,21 +20,15 @@ class LoadCheckTests {
     void lateAnswerCountsForTheNextCheck() {
         HazelcastInstance hazelcast = mock(HazelcastInstance.class, RETURNS_DEEP_STUBS);
         Set<Partition> partitions = Set.of(mock(Partition.class));
-        CompletableFuture<Map<Object, Object>> late = new CompletableFuture<>();
+        Transport transport = mock();
+        CompletableFuture<Object> late = new CompletableFuture<>();
         when(hazelcast.getPartitionService().getPartitions()).thenReturn(partitions);
-        when(hazelcast.getMap("rosters").submitToKeys(any(), any()))
-                .thenReturn(late)
-                .thenReturn(new CompletableFuture<>());
+        when(transport.submit(any(), any())).thenReturn(late).thenReturn(new CompletableFuture<>());
         Rosters rosters = new Rosters(
-                hazelcast,
-                mock(Transport.class),
-                mock(Instances.class, RETURNS_DEEP_STUBS),
-                "rosters",
-                true,
-                "not loaded");
+                hazelcast, transport, mock(Instances.class, RETURNS_DEEP_STUBS), "rosters", true, "not loaded");
         assertThat(rosters.wereLoaded()).isFalse();
 
-        late.complete(Map.of(0, "a position"));
+        late.complete(new RosterQuery.SweepReport(0, 0, true));
 
         assertThat(rosters.wereLoaded()).isTrue();
     }

@@ -2,6 +2,7 @@ package dev.dispatch.engine.cluster;
 
 import static dev.dispatch.engine.cluster.FakeCluster.ROSTER;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.instances.Permit;
@@ -103,6 +104,20 @@ class RosterRequestsTests {
         }
 
         assertThat(sentAt).containsExactly(0L, 1_000L, 3_000L, 9_000L);
+    }
+
+    @Test
+    void requestIsNotRepeatedWhileItMayStillWaitAtThisInstance() {
+        when(cluster.rosters.isBacklogged()).thenReturn(true);
+        for (long millis = 0; millis <= 10_000; millis += 500) {
+            askAt(millis);
+        }
+        assertThat(cluster.received).hasSize(1);
+
+        when(cluster.rosters.isBacklogged()).thenReturn(false);
+        askAt(10_500);
+
+        assertThat(cluster.received).hasSize(2);
     }
 
     @Test

@@ -69,6 +69,40 @@ class CommitLoopTests {
     }
 
     @Test
+    void idleRosterIsNotPolledAndItsNextChangeIsSavedInTheNextReview() {
+        review();
+        review();
+        cluster.received.clear();
+
+        review();
+        assertThat(cluster.received).doesNotHaveAnyElementsOfTypes(SaveCommand.Summarize.class);
+
+        enlist("Ada");
+        review();
+        assertThat(rows.workers).containsOnlyKeys("Ada");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void idleRosterThatHasVanishedIsLoadedAgainAndItsTurnLoopIsTold(boolean isNoticed) {
+        enlist("Ada");
+        review();
+        review();
+        clearInvocations(cluster.rosters);
+        cluster.entry.setValue(null);
+
+        if (isNoticed) {
+            loop.requestReview();
+        } else {
+            cluster.millis += 5_000;
+        }
+        review();
+
+        assertThat(cluster.roster().size()).isOne();
+        verify(cluster.rosters).announceLoad();
+    }
+
+    @Test
     void lateRosterDoesNotHideAnOutage() {
         enlist("Ada");
         writesFail = true;

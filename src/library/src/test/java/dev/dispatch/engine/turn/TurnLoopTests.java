@@ -181,6 +181,24 @@ class TurnLoopTests {
         verify(client.rosters(), times(2)).sweep(any());
     }
 
+    @Test
+    void nothingIsRepeatedWhileItMayStillWaitAtThisInstance() {
+        TurnLoop<String> loop = loop(new CompletableFuture<>());
+        when(client.rosters().isBacklogged()).thenReturn(true);
+
+        run(loop, 20_000);
+
+        verify(client.rosters()).sweep(any());
+        verify(client.rosters()).exchange(eq(7), any(), any());
+    }
+
+    @Test
+    void sweepsBackOffWhileARosterIsMissing() {
+        run(loop(CompletableFuture.completedStage(Map.of())), 10_000);
+
+        verify(client.rosters(), atMost(7)).sweep(any());
+    }
+
     /** Steps only when the loop asks for it, as its thread does. */
     private int stepsIn(TurnLoop<String> loop, long millis) {
         AtomicBoolean isWoken = new AtomicBoolean();

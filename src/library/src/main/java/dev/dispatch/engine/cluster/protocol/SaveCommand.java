@@ -11,6 +11,7 @@ import dev.dispatch.engine.model.value.RosterBytes;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import java.util.List;
 import java.util.Map.Entry;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +29,24 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, WorkerRoster, @N
         return roster != null ? run(roster) : null;
     }
 
-    record Summarize() implements SaveCommand<SaveLog.Summary>, ReadOnly {
+    /**
+     * Asks for the summary of a roster.
+     *
+     * @param cache see {@link SaveLog#cacheWhileSaved}. It does not travel to another process
+     */
+    record Summarize(@Nullable AtomicReference<SaveLog.@Nullable Summary> cache)
+            implements SaveCommand<SaveLog.Summary>, ReadOnly {
+        public Summarize() {
+            this(null);
+        }
+
         @Override
         public SaveLog.Summary run(WorkerRoster roster) {
-            return roster.summary();
+            SaveLog.Summary summary = roster.summary();
+            if (cache != null) {
+                roster.saveLog().cacheWhileSaved(summary, cache);
+            }
+            return summary;
         }
     }
 

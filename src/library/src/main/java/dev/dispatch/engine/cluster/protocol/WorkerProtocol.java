@@ -143,7 +143,11 @@ public final class WorkerProtocol {
                 recordType("dispatch.save-log", SaveLog.Snapshot.class),
                 recordType("dispatch.unsaved-change", SaveLog.Change.class),
                 recordType("dispatch.save-summary", SaveLog.Summary.class),
-                recordType("dispatch.summarize", SaveCommand.Summarize.class),
+                new CompactType<>(
+                        "dispatch.summarize",
+                        new SaveCommand.Summarize(),
+                        in -> new SaveCommand.Summarize(),
+                        (out, command) -> {}),
                 recordType("dispatch.take-checkpoint", SaveCommand.TakeCheckpoint.class),
                 recordType("dispatch.record-checkpoint", SaveCommand.RecordCheckpoint.class),
                 recordType("dispatch.compare", SaveCommand.Compare.class),

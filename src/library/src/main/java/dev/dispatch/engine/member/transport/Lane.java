@@ -38,6 +38,8 @@ final class Lane implements PartitionSpecificRunnable {
     /** The longest wait of a {@link Deferrable} processor. */
     private static final long MAX_DEFERRAL_MILLIS = 100;
 
+    private static final long BACKLOG_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private static final int AVERAGED_RUNS = 8;
     private static final Logger log = LoggerFactory.getLogger(Lane.class);
 
@@ -54,6 +56,11 @@ final class Lane implements PartitionSpecificRunnable {
 
     private volatile long scheduledAt;
     private volatile long lagNanos;
+
+    /** When a run was last requested for a queue that the run before had emptied. */
+    private volatile long busySince;
+
+    private volatile boolean wasEmptied = true;
 
     Lane(Node node, int index, Invocations invocations) {
         this.node = node;
@@ -89,6 +96,9 @@ final class Lane implements PartitionSpecificRunnable {
     void schedule() {
         if (!queued.isEmpty() && !isScheduled.getAndSet(true)) {
             scheduledAt = System.nanoTime();
+            if (wasEmptied) {
+                busySince = scheduledAt;
+            }
             try {
                 node.getNodeEngine().getOperationService().execute(this);
             } catch (OutOfMemoryError e) {
@@ -110,6 +120,7 @@ final class Lane implements PartitionSpecificRunnable {
         } finally {
             long average = lagNanos;
             lagNanos = average + (System.nanoTime() - scheduledAt - average) / AVERAGED_RUNS;
+            wasEmptied = queued.isEmpty();
             isScheduled.set(false);
             try {
                 schedule();
@@ -122,6 +133,11 @@ final class Lane implements PartitionSpecificRunnable {
     /** How long it has recently taken from the request of a run to its end, as a moving average. */
     long lagNanos() {
         return lagNanos;
+    }
+
+    /** Whether work has waited here for half a second without a break. */
+    boolean isBacklogged() {
+        return !queued.isEmpty() && (isScheduled.get() || !wasEmptied) && System.nanoTime() - busySince > BACKLOG_NANOS;
     }
 
     /** Handles a batch from another member. */

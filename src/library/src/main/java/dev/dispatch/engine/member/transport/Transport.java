@@ -144,6 +144,14 @@ public final class Transport {
         return lane(0).lagNanos();
     }
 
+    /**
+     * Whether processors wait for a partition thread of this member. A late request must not be repeated then: it is
+     * probably among them, and its copy would only make the queue longer.
+     */
+    public boolean isBacklogged() {
+        return lanes.stream().anyMatch(Lane::isBacklogged);
+    }
+
     /** The ids of the members that have a replica of an entry, among so many replicas. */
     public List<UUID> holders(EntryId entry, int replicas) {
         return IntStream.range(0, replicas)

@@ -45,7 +45,7 @@ class TransportTests {
     private static final String MAP = "texts";
     private static final int KEYS = 200;
 
-    /** Holds each replay of the word "slow". */
+    /** Holds each replay of the word "slow", and the word "stuck" at its owner. */
     private static final Semaphore REPLAYS = new Semaphore(0);
 
     /** Appends a word, and answers the new text. Some words have a special effect. */
@@ -55,7 +55,7 @@ class TransportTests {
             if (word.equals(isReplay ? "missed" : "wrong")) {
                 throw new IllegalArgumentException(word);
             }
-            if (isReplay && word.equals("slow")) {
+            if (word.equals(isReplay ? "slow" : "stuck")) {
                 REPLAYS.acquireUninterruptibly();
             }
             entry.setValue((Objects.toString(entry.getValue(), "") + " " + word).strip());
@@ -188,6 +188,20 @@ class TransportTests {
         assertThatThrownBy(call::join)
                 .hasCauseInstanceOf(IndeterminateOperationStateException.class)
                 .hasMessageContaining("The owner has left");
+    }
+
+    @Test
+    void memberIsBackloggedOnlyWhileProcessorsWaitForItsThread() {
+        int key = keyOf(caller);
+        Transport transport = Transport.of(caller);
+        var _ = append(key, "stuck");
+        CompletableFuture<String> waiting = append(key, "waiting");
+
+        await().until(() -> transport.isBacklogged() && REPLAYS.hasQueuedThreads());
+        REPLAYS.release();
+
+        assertThat(waiting.join()).isEqualTo("stuck waiting");
+        await().until(() -> !transport.isBacklogged());
     }
 
     @Test
