@@ -115,13 +115,11 @@ final class RosterLinks {
         awaitsSweep = true;
         rosters.sweep(own)
                 .whenCompleteAsync(
-                        (reports, failure) -> loop.execute(() -> onSweep(own, nextToken, reports, failure)),
-                        Runnable::run);
+                        (reports, failure) -> loop.execute(() -> onSweep(nextToken, reports, failure)), Runnable::run);
     }
 
     /** A roster that is not loaded has no report. */
-    private void onSweep(
-            Set<Integer> own, long nextToken, Map<Integer, SweepReport> reports, @Nullable Throwable failure) {
+    private void onSweep(long nextToken, Map<Integer, SweepReport> reports, @Nullable Throwable failure) {
         if (failure != null) {
             sweepPause = MIN_SWEEP_PAUSE_MILLIS;
             failures.handleError(failure);
