@@ -40,7 +40,7 @@ import tools.jackson.databind.JsonNode;
  *
  * <p>{@code /retry} takes only failing workers, so its body needs that status or a cause. It ends the backoff of what
  * has failed, and resumes the workers that Dispatch itself has paused. Like {@code /run}, it skips other paused
- * workers.
+ * workers. With such a body, {@code /run} also repeats only what has failed: a failing message causes no turn.
  *
  * <p>With {@code ?atMost=12}, an action answers 409 and changes nothing if the body selects more than 12 workers. If
  * you copy {@code until} from a list into {@code ?until=}, an action spares the workers that have enlisted since.
@@ -96,8 +96,7 @@ record ActionsController(KindLookup kinds) {
             ServerRequest request, KindClient<?> kind, String action, WorkerSelection asked, int atMost) {
         WorkerSearch.Filter filter = asked.filter();
         Assert.isTrue(
-                !action.equals("retry")
-                        || (filter != null && filter.condition() == WorkerSearch.Filter.Condition.FAILING),
+                !action.equals("retry") || asked.isOfFailing(),
                 "Only failing workers can be retried; set the status failing, or a cause");
         boolean needsNames = atMost != UNLIMITED || (filter != null && filter.readsStates());
         WorkerSelection selection = needsNames ? presentMatches(kind, asked, atMost) : asked;

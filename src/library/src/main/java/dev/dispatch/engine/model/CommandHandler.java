@@ -212,7 +212,7 @@ public final class CommandHandler {
             }
             recordWaitIfOverdue(slot, now);
             switch (action) {
-                case RUN -> lifecycle.runNow(slot, entry, now);
+                case RUN -> run(slot, entry, selection, now);
                 case RESUME -> resume(slot, entry, now);
                 case RETRY -> retry(slot, entry, now);
                 case PAUSE -> {
@@ -223,6 +223,15 @@ public final class CommandHandler {
             changed++;
         }
         return population.processed.record(command, changed);
+    }
+
+    /** Retries the message instead if the worker was selected for its failure, and only that message fails. */
+    private void run(int slot, WorkerEntry entry, WorkerSelection selection, long now) {
+        if (selection.isOfFailing() && !entry.isFailing()) {
+            retry(slot, entry, now);
+        } else {
+            lifecycle.runNow(slot, entry, now);
+        }
     }
 
     private void resume(int slot, WorkerEntry entry, long now) {

@@ -312,6 +312,19 @@ class MessagesApiTests {
         assertThat(values("workers/wallets?status=failing", "name")).containsExactly("Bob");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"run", "run?atMost=1"})
+    void runOfFailingWorkersRetriesAFailedMessageAndCausesNoTurn(String action) {
+        send("Ada", "flaky");
+        awaitStatuses("Ada", "retrying");
+
+        assertThat(post("workers/wallets/" + action, Map.of("status", "failing")))
+                .hasBodyTextEqualTo("{\"workers\":1}");
+
+        await().until(() -> values(DEAD, "name"), List.of("Ada")::equals);
+        assertThat(get("workers/wallets/Ada").get("turns").intValue()).isZero();
+    }
+
     @Test
     void attemptsOfOneTurnHaveItsDueTime() {
         bank.isOpen = false;

@@ -48,6 +48,11 @@ public record WorkerSelection(
         return new WorkerSelection(others, search, enlistedUntil, filter);
     }
 
+    /** Whether it selects only failing workers. */
+    public boolean isOfFailing() {
+        return filter != null && filter.condition() == WorkerSearch.Filter.Condition.FAILING;
+    }
+
     public Predicate<String> selectsName() {
         return search == null ? names::contains : new WorkerSearch(search, WorkerOrder.NAME, false, null)::matches;
     }
