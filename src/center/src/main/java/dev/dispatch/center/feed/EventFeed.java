@@ -86,7 +86,12 @@ public class EventFeed {
         String city = centers.self().city();
         switch (event) {
             case REJOINED -> addAbout(city, CENTER_JOINED, "rejoined after a split");
-            case DRAINED -> addAbout(city, CENTER_DRAINED, "was drained");
+            case DRAINED -> {
+                // A shutdown drains the center if its last turns are slow, but nobody has asked for that drain
+                if (!centers.self().isLeaving()) {
+                    addAbout(city, CENTER_DRAINED, "was drained");
+                }
+            }
             case RESUMED -> addAbout(city, CENTER_RESUMED, "takes superheroes again");
         }
     }

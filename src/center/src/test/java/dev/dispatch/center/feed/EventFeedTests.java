@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.center.cluster.LocalCenter;
 import dev.dispatch.center.cluster.TestCenter;
 import dev.dispatch.center.cluster.TestCluster;
 import dev.dispatch.center.superhero.HeroEvent;
+import dev.dispatch.hook.ClusterMember;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkerQuery;
 import java.time.Instant;
@@ -15,6 +17,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.test.util.ReflectionTestUtils;
 
 @Slow
 class EventFeedTests {
@@ -44,6 +47,19 @@ class EventFeedTests {
         awaitEvent(metropolis, "Gotham joined");
         await().untilAsserted(() -> assertThat(metropolis.bean(AuditTrail.class).latest(any -> true, 10))
                 .containsExactly(entry));
+    }
+
+    @Test
+    void drainDuringAShutdownIsNoEvent() {
+        TestCenter gotham = cluster.start("Gotham");
+        EventFeed feed = gotham.bean(EventFeed.class);
+        ReflectionTestUtils.invokeMethod(gotham.bean(LocalCenter.class), "announceStop");
+
+        feed.on(ClusterMember.Event.DRAINED);
+        feed.on(ClusterMember.Event.RESUMED);
+
+        awaitEvent(gotham, "Gotham takes superheroes again");
+        assertThat(gotham.feed()).doesNotContain("Gotham was drained");
     }
 
     @Test
