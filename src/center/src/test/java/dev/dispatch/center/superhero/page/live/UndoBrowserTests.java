@@ -111,6 +111,20 @@ record UndoBrowserTests(@LocalServerPort int port, HeroRegistry registry, Termin
         }
     }
 
+    @Test
+    void pausedPageCoversNoRowsWithAPlan() {
+        registry.enlist("Unseen");
+        try (Browser browser = Browser.open(port)) {
+            browser.show("/?search=Bystander");
+            plan("Unseen");
+            browser.awaitText(".plans li", "Terminating Unseen");
+
+            browser.click("#pause");
+
+            assertThat(browser.shows(".plans li")).isFalse();
+        }
+    }
+
     private UUID plan(String... names) {
         return terminations
                 .plan(Selection.named(List.of(names)), null)
