@@ -307,7 +307,7 @@ public interface Workers<S> {
     /**
      * Removes a worker and all that Dispatch keeps of it: its state, attempts, messages, dead letters and idempotency
      * keys, and the changes of {@link #onCommit} and {@link #afterTurn} that wait for it. The worker may live, have
-     * ended, or be absent. When this method returns, no table and no instance has any of that, also after a crash. So
+     * ended, or be absent. When this method returns, no table and no instance has any of that, even after a crash. So
      * this method waits for the store, whatever {@code dispatch.store.acknowledge} says.
      *
      * <p>A running attempt is interrupted, as by {@link #terminate}, and its thread has the state until it returns. A
