@@ -59,7 +59,7 @@ class EventLogTests {
         ring.add("second");
         ring.add("other side");
 
-        log.restore();
+        var _ = log.restore();
         log.restore().join();
 
         await().untilAsserted(() ->
