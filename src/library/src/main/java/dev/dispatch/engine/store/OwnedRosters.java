@@ -134,7 +134,7 @@ final class OwnedRosters {
 
     private Set<RosterId> select(Predicate<Summary> condition) {
         return ids().stream()
-                .filter(id -> summaries.get(id) instanceof Summary summary && condition.test(summary))
+                .filter(id -> summaries.containsKey(id) && condition.test(summaries.get(id)))
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
