@@ -9,7 +9,7 @@ import { moveTo } from "./handover.js";
 
 const { Client, Versions } = window.StompJs;
 
-/** Milliseconds. "same" and "others" together stay below the three seconds within which a page has to fail over. */
+/** Milliseconds. "same" and "others" together limit how long a page looks for a center before it says that none is reachable. */
 const TIMEOUT = { first: 3000, same: 700, others: 2000, retry: 6000 };
 const BACKOFF = { first: 500, max: 2500, factor: 1.5, blocked: 5000, moving: 30000 };
 
@@ -23,6 +23,9 @@ const FROZEN = 5000;
 const BLOCKED = new Error("The WebSocket does not open");
 
 let client = null;
+let isPaused = false;
+
+document.addEventListener("dispatch:paused", ({ detail }) => (isPaused = detail));
 
 /** The STOMP client, or null while the page is not connected. */
 export function connection() {
@@ -122,9 +125,15 @@ async function search() {
     try {
       const origin = await findCenter(isFirst ? TIMEOUT.others : TIMEOUT.retry);
       if (origin === location.origin) return await dial(TIMEOUT.retry);
-      showStatus("lost", `${cityAt(location.origin)} is unavailable; moving to ${cityAt(origin)}…`);
-      await moveTo(origin);
-      pause = BACKOFF.moving; // in case the user stops the browser
+      if (isPaused) {
+        // a move would replace what the user wants to keep in view
+        showStatus("lost", `${cityAt(location.origin)} is unavailable; resume updates to move to another center`);
+        pause = BACKOFF.first;
+      } else {
+        showStatus("lost", `${cityAt(location.origin)} is unavailable; moving to ${cityAt(origin)}…`);
+        await moveTo(origin);
+        pause = BACKOFF.moving; // in case the user stops the browser
+      }
     } catch (failure) {
       const refusal = refusalIn(failure);
       if (refusal) {

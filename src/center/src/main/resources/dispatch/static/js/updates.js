@@ -6,7 +6,6 @@
 import { ask, readLinks, readPage } from "./centers.js";
 import { connect, connection, showStatus } from "./connection.js";
 import { failoverStatus } from "./failover.js";
-import { handedOver } from "./handover.js";
 
 /** Some browsers from before 2023 cannot decompress. */
 const ENCODING = "DecompressionStream" in window ? { "accept-encoding": "gzip" } : {};
@@ -145,10 +144,7 @@ document.addEventListener("turbo:load", () => {
   subscribe();
 });
 
-document.addEventListener("dispatch:handover", ({ detail }) => paused && detail.set("paused", ""));
-
 export function start() {
   readPage();
-  if (handedOver.has("paused")) pause(true);
   connect();
 }

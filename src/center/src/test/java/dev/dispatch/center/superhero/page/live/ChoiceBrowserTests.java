@@ -59,6 +59,19 @@ class ChoiceBrowserTests {
     }
 
     @Test
+    void furtherQuickClicksCreateFurtherHeroesButTerminateNone() {
+        browser.show("/?search=Picked").run(COUNT_FORMS);
+
+        browser.run("""
+                for (const button of ["#heroes tbody button", ".tools .primary"]) {
+                  document.querySelector(button).dispatchEvent(new MouseEvent("click", { detail: 3, bubbles: true, cancelable: true }));
+                }""");
+
+        browser.awaitText("#message", "Enlisted");
+        assertThat(browser.run("return sent")).isEqualTo(1L);
+    }
+
+    @Test
     void formThatIsSentTwiceCreatesOneBatchAndTheNextFormAnother() {
         browser.show("/?search=Picked").run("""
                 const button = document.querySelector("#create-many [value='10']");

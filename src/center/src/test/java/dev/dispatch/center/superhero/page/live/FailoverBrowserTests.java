@@ -106,6 +106,19 @@ class FailoverBrowserTests {
     }
 
     @Test
+    void pausedPageKeepsItsRowsAndMovesWhenItIsResumed() throws IOException {
+        show("/?search=Mover").click("#pause");
+        registry.terminate("Mover 1");
+
+        failing.cut();
+
+        browser.awaitText("#connection", "Gotham is unavailable; resume updates");
+        browser.awaitText("#heroes tbody", "Mover 1");
+        browser.click("#pause");
+        browser.awaitText("#connection[data-state=live]", "Gotham is unavailable; connected to ");
+    }
+
+    @Test
     void pageStaysIfTheOtherCenterStopsToo() throws IOException {
         try (SlowNetwork other = new SlowNetwork(survivor, Duration.ZERO)) {
             browser.show("/nowhere").run("""
