@@ -2,6 +2,7 @@ package dev.dispatch.center.web.security;
 
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
+import dev.dispatch.testing.Slow;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
@@ -11,6 +12,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.annotation.DirtiesContext;
 
 @NeedsBrowser
+@Slow
 @DirtiesContext
 @SpringBootTest(
         webEnvironment = WebEnvironment.RANDOM_PORT,

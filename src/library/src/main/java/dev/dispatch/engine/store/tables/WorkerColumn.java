@@ -8,8 +8,11 @@ import dev.dispatch.engine.sql.Upsert;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -98,6 +101,13 @@ enum WorkerColumn {
     static final Upsert UPSERT =
             new Upsert(TABLE, ALL.stream().map(WorkerColumn::sqlName).collect(Collectors.joining(", ")), 3);
 
+    /** A driver can take longer to find a column by its name than to read it. */
+    private static final Map<WorkerColumn, Integer> POSITIONS = new EnumMap<>(WorkerColumn.class);
+
+    static {
+        ALL.forEach(column -> POSITIONS.put(column, ALL.indexOf(column) + 1));
+    }
+
     /** What the values of one row are taken from. */
     private record Source(
             RosterId roster,
@@ -185,12 +195,16 @@ enum WorkerColumn {
         return sqlName;
     }
 
+    private int position() {
+        return Objects.requireNonNull(POSITIONS.get(this));
+    }
+
     private String getString(ResultSet row) throws SQLException {
-        return row.getString(ordinal() + 1);
+        return row.getString(position());
     }
 
     private int getInt(ResultSet row) throws SQLException {
-        return row.getInt(ordinal() + 1);
+        return row.getInt(position());
     }
 
     private boolean getFlag(ResultSet row) throws SQLException {
@@ -198,7 +212,7 @@ enum WorkerColumn {
     }
 
     private long getLong(ResultSet row) throws SQLException {
-        return row.getLong(ordinal() + 1);
+        return row.getLong(position());
     }
 
     private long getLongOr(ResultSet row, long ifNull) throws SQLException {
