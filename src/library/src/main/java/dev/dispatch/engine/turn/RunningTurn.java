@@ -309,7 +309,11 @@ final class RunningTurn<S> implements Turn {
         long cause = failedWith == null ? 0 : FailureGroup.cause(failedWith.fingerprint(), ending.failure(), name());
         if (isMessage()
                 && (ending.outcome() == Outcome.FAILED || ending.outcome().isPutOff())) {
-            messageRetryMillis = Math.max(0, ending.next().at() - clock.millis());
+            // A postponement counts from the beginning of the attempt, and the clock may have stepped back since then
+            long from = ending.outcome() == Outcome.POSTPONED
+                    ? Math.max(clock.millis(), control.beganAt())
+                    : clock.millis();
+            messageRetryMillis = Math.max(0, ending.next().at() - from);
         }
         result = new TurnResult(
                 worker.name(),

@@ -132,6 +132,25 @@ class MessageTaskTests {
         assertThat(loop.state()).isEqualTo("ac");
     }
 
+    @Test
+    void clockThatStepsBackDuringTheLookupOfAKeyDoesNotHoldTheMailbox() {
+        AtomicBoolean isAway = new AtomicBoolean(true);
+        loop.keys = (kind, name, key, now) -> {
+            if (isAway.getAndSet(false)) {
+                loop.clockStep = -Duration.ofHours(3).toMillis();
+                loop.now += loop.clockStep;
+                throw new StoreException("No connection", false);
+            }
+            return false;
+        };
+        loop.send("a", "new");
+        loop.start();
+
+        loop.pass(2_000);
+
+        assertThat(loop.state()).isEqualTo("a");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void messageOfANewerVersionWaitsWithGrowingDelays(boolean isReceiver) {
