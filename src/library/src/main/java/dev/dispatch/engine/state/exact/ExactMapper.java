@@ -69,7 +69,8 @@ public final class ExactMapper {
                         .addSerializerModifier(new ExactZones.Writing())
                         .addDeserializerModifier(losses) // wraps the following ones
                         .addDeserializerModifier(new ExactZones.Reading())
-                        .addDeserializerModifier(names);
+                        .addDeserializerModifier(names)
+                        .addValueInstantiators(new FastConstructors());
                 if (!readsDefaults) {
                     mapper.disable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
                 }
