@@ -104,6 +104,9 @@ final class ChangeTracker {
      * @param mustSave true if the result must not be deferred
      */
     void attemptEnded(int slot, WorkerEntry before, boolean mustSave) {
+        if (log == null) {
+            return;
+        }
         if (mustSave
                 || before.paused()
                 || recordsAttemptsOf(before)

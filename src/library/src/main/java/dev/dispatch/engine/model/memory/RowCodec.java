@@ -63,8 +63,8 @@ final class RowCodec {
     }
 
     /**
-     * Packs an entry into a row. Reuses {@code old} if it has the right length, so that most turns leave nothing for
-     * the garbage collector to copy.
+     * Packs an entry into a row. Reuses {@code old} if it has the right length, or is one step longer. So a length that
+     * varies a little leaves nothing for the garbage collector to copy.
      */
     byte[] pack(WorkerEntry entry, byte @Nullable [] old) {
         long version = entry.version();
@@ -83,9 +83,9 @@ final class RowCodec {
         }
         int stateBytes = largeState(entry) == null ? entry.state().length : 0;
         int length = (numbers.position + stateBytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
-        byte[] row = old != null && old.length == length ? old : new byte[length];
+        byte[] row = old != null && (old.length == length || old.length == length + ALIGNMENT) ? old : new byte[length];
         System.arraycopy(scratch, 0, row, 0, numbers.position);
-        System.arraycopy(entry.state(), 0, row, length - stateBytes, stateBytes);
+        System.arraycopy(entry.state(), 0, row, row.length - stateBytes, stateBytes);
         return row;
     }
 

@@ -29,6 +29,14 @@ public final class WallClock implements InstantSource {
         return now;
     }
 
+    @Override
+    public long millis() {
+        long before = lastReading;
+        long now = source.millis();
+        compare(before, now);
+        return now;
+    }
+
     private void compare(long before, long now) {
         if (now != before) {
             lastReading = now;

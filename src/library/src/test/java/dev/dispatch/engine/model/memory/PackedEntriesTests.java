@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.engine.model.history.History;
 import dev.dispatch.engine.model.value.EntryBuilder;
 import dev.dispatch.engine.model.value.WorkerEntry;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -48,6 +49,18 @@ class PackedEntriesTests {
 
         assertThat(codec.pack(afterTurn(NOW + 4_000), row)).isSameAs(row);
         assertThat(RowCodec.version(row)).isEqualTo(NOW + 4_000);
+    }
+
+    @Test
+    void aSlightlyShorterEntryKeepsTheRow() {
+        RowCodec codec = new RowCodec();
+        WorkerEntry.Deadline due = WorkerEntry.Deadline.planned(NOW, -7);
+        byte[] row = codec.pack(new WorkerEntry(new byte[80], due, NOW), null);
+        WorkerEntry shorter = new WorkerEntry("x".repeat(72).getBytes(StandardCharsets.UTF_8), due, NOW);
+
+        assertThat(codec.pack(shorter, row)).isSameAs(row);
+        assertThat(RowCodec.unpack(row, null, null)).isEqualTo(shorter);
+        assertThat(codec.pack(new WorkerEntry(new byte[64], due, NOW), row)).hasSize(row.length - 16);
     }
 
     @Test
