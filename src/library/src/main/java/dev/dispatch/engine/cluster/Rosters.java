@@ -223,6 +223,11 @@ public class Rosters {
         return transport.lagNanos();
     }
 
+    /** See {@link Transport#starvationNanos}. */
+    public long starvationNanos() {
+        return transport.starvationNanos();
+    }
+
     /** See {@link Transport#isBacklogged}. */
     public boolean isBacklogged() {
         return transport.isBacklogged();

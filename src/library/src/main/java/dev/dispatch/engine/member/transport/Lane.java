@@ -10,6 +10,8 @@ import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.spi.impl.PartitionSpecificRunnable;
 import dev.dispatch.engine.time.Alarm;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +43,10 @@ final class Lane implements PartitionSpecificRunnable {
     private static final long BACKLOG_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int AVERAGED_RUNS = 8;
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private static final Logger log = LoggerFactory.getLogger(Lane.class);
+
+    final Starvation starvation = new Starvation();
 
     private final Node node;
     private final int index;
@@ -119,7 +124,9 @@ final class Lane implements PartitionSpecificRunnable {
             runQueued();
         } finally {
             long average = lagNanos;
-            lagNanos = average + (System.nanoTime() - scheduledAt - average) / AVERAGED_RUNS;
+            long lag = System.nanoTime() - scheduledAt;
+            lagNanos = average + (lag - average) / AVERAGED_RUNS;
+            starvation.record(lag, THREADS.getCurrentThreadCpuTime());
             wasEmptied = queued.isEmpty();
             isScheduled.set(false);
             try {

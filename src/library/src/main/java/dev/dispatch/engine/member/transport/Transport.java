@@ -144,6 +144,11 @@ public final class Transport {
         return lane(0).lagNanos();
     }
 
+    /** The part of the {@linkplain #lagNanos lag} in which that thread has waited for a processor. */
+    public long starvationNanos() {
+        return lane(0).starvation.nanos();
+    }
+
     /**
      * Whether processors wait for a partition thread of this member. A late request must not be repeated then: it is
      * probably among them, and its copy would only make the queue longer.

@@ -5,6 +5,7 @@ import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /** Writes the rows of a kind to the outbox, and wakes the owners of their workers after the commit. Thread-safe. */
@@ -12,10 +13,12 @@ public final class OutboxWriter {
 
     private final OutboxInserter outbox;
     private final WakeUpBatcher owners;
+    private final Backpressure backpressure;
 
     public OutboxWriter(OutboxInserter outbox, Rosters rosters, LongSupplier nanoTime) {
         this.outbox = outbox;
         this.owners = new WakeUpBatcher(new RelayNotifier(rosters)::wake, rosters::lagNanos, nanoTime);
+        this.backpressure = new Backpressure(rosters::starvationNanos, nanoTime);
     }
 
     /** Writes a row in the present transaction; returns false if that is on another database. */
@@ -33,8 +36,13 @@ public final class OutboxWriter {
         return true;
     }
 
+    /** Must follow a commit. May pause the calling thread; see {@link Backpressure}. */
     void wake(Set<WorkerId> workers, boolean onlyEnlists) {
         owners.wake(workers, onlyEnlists);
+        long pause = backpressure.afterCommit(Thread.currentThread().threadId());
+        if (pause > 0) {
+            LockSupport.parkNanos(pause);
+        }
     }
 
     void commitLateRows() {

@@ -1,0 +1,53 @@
+package dev.dispatch.engine.store.outbox.writer;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides how long a thread pauses after it has committed rows to the outbox. The system gives each thread the same
+ * share of the processors. So dozens of callers can starve the few threads that apply their rows, and no turn begins
+ * until the callers stop.
+ *
+ * <p>A caller pauses only while the partition thread waits for a processor, and only if several threads commit often. A
+ * partition thread that is merely busy slows no caller. Thread-safe.
+ */
+final class Backpressure {
+    private static final long TOLERATED_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
+    private static final int PAUSE_PER_STARVATION = 8;
+    private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** So many commits of each window never pause. */
+    private static final int FREE_COMMITS = 4;
+
+    private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final LongSupplier starvationNanos;
+    private final LongSupplier nanoTime;
+
+    private long windowSince;
+    private int commits;
+    private long lastThread;
+
+    Backpressure(LongSupplier starvationNanos, LongSupplier nanoTime) {
+        this.starvationNanos = starvationNanos;
+        this.nanoTime = nanoTime;
+        this.windowSince = nanoTime.getAsLong();
+    }
+
+    /** Notes a commit of the thread with this id, and returns its pause in nanoseconds. */
+    long afterCommit(long thread) {
+        long excess = starvationNanos.getAsLong() - TOLERATED_NANOS;
+        return excess > 0 && isCrowded(thread) ? Math.min(MAX_PAUSE_NANOS, PAUSE_PER_STARVATION * excess) : 0;
+    }
+
+    private synchronized boolean isCrowded(long thread) {
+        long now = nanoTime.getAsLong();
+        if (now - windowSince >= WINDOW_NANOS) {
+            windowSince = now;
+            commits = 0;
+        }
+        commits += thread == lastThread ? 0 : 1; // a single thread takes only its share
+        lastThread = thread;
+        return commits > FREE_COMMITS;
+    }
+}
