@@ -62,13 +62,14 @@ abstract class DeferredChanges<S> implements OnCommit<S> {
     /** Reserves the memory for the worker of a row, because nothing can refuse it after the commit. */
     final void reserveWorker(OutboxRow row) {
         if (row.worker() != null) {
-            workers.reserve(row.worker());
+            workers.enlistments.reserve(row.worker());
         }
     }
 
     private NewWorker encode(String name, S state) {
-        return workers.encoder.newWorker(
-                name, state, workers.clock.millis(), 0, workers.rosters.kind().trace());
+        return workers.encoder
+                .check(name, state)
+                .enlistedAt(workers.clock.millis(), 0, workers.rosters.kind().trace());
     }
 
     private OutboxRow row(

@@ -5,7 +5,6 @@ import dev.dispatch.engine.cluster.LocatedWorker;
 import dev.dispatch.engine.cluster.SnapshotPage;
 import dev.dispatch.engine.cluster.protocol.HeapRegions;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
-import dev.dispatch.engine.cluster.protocol.RosterCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.RosterMail.SendResult;
@@ -17,7 +16,6 @@ import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
-import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
@@ -26,7 +24,6 @@ import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.FailureLog;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.worker.Ended;
-import dev.dispatch.worker.InsufficientMemoryException;
 import dev.dispatch.worker.MailboxFullException;
 import dev.dispatch.worker.MessageFailedException;
 import dev.dispatch.worker.OnCommit;
@@ -41,9 +38,7 @@ import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -53,9 +48,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,17 +70,13 @@ import org.slf4j.LoggerFactory;
  */
 public class KindWorkers<S> implements Workers<S> {
 
-    /**
-     * A large batch of new workers is sent in chunks of this size, some 20,000 small workers. More would delay turns.
-     */
-    private static final int CHUNK_BYTES = 5_000_000;
-
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     protected final Watches watches;
     final KindConnection<S> rosters;
     final InstantSource clock;
     final WorkerEncoder<S> encoder;
+    final Enlistments<S> enlistments;
     final StateUpdater<S> updater;
     final KindOnCommit<S> onCommit;
     final KindQueries queries;
@@ -102,6 +91,7 @@ public class KindWorkers<S> implements Workers<S> {
         this.rosters = rosters;
         this.clock = clock;
         this.encoder = new WorkerEncoder<>(kind);
+        this.enlistments = new Enlistments<>(encoder, rosters, clock);
         this.updater = new StateUpdater<>(encoder, rosters, clock);
         this.queries = new KindQueries(rosters, clock);
         this.onCommit = new KindOnCommit<>(this);
@@ -124,96 +114,7 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public long enlist(Map<String, S> states) {
         rollbacks.requireNoTransaction("enlist");
-        return enlistInChunks(states);
-    }
-
-    /**
-     * Enlists the workers whose names are free, and returns their number. Each new worker carries the deadline of its
-     * first turn, which its schedule gives for its state.
-     *
-     * <p>All workers are checked before any is enlisted. To bound the memory, only the first chunk stays encoded after
-     * that check, and the other workers are encoded again.
-     */
-    private long enlistInChunks(Map<String, S> states) {
-        long now = clock.millis();
-        String trace = kind.trace();
-        List<Map.Entry<String, S>> entries = new ArrayList<>(states.entrySet());
-        IntFunction<NewWorker> encode = index -> encoder.newWorker(
-                entries.get(index).getKey(),
-                entries.get(index).getValue(),
-                now,
-                (double) index / entries.size(),
-                trace);
-        List<NewWorker> firstChunk = new ArrayList<>();
-        List<String> names = new ArrayList<>();
-        long bytes = 0;
-        for (int index = 0; index < entries.size(); index++) {
-            NewWorker worker = encode.apply(index);
-            names.add(worker.name());
-            bytes += HeapRegions.bytesOf(worker);
-            if (bytes <= CHUNK_BYTES) {
-                firstChunk.add(worker);
-            }
-        }
-        // Other callers must not get the memory of the chunks that are not sent yet. So hold it, and release it by
-        // chunk
-        long reserved = reserve(names, bytes);
-        long held = Math.max(0, reserved - CHUNK_BYTES);
-        rosters.hold(held);
-
-        long enlisted = 0;
-        List<NewWorker> chunk = new ArrayList<>();
-        long chunkBytes = 0;
-        try {
-            for (int index = 0; index < entries.size(); index++) {
-                NewWorker worker = index < firstChunk.size() ? firstChunk.get(index) : encode.apply(index);
-                chunk.add(worker);
-                chunkBytes += HeapRegions.bytesOf(worker);
-                if (chunkBytes >= CHUNK_BYTES || index == entries.size() - 1) {
-                    enlisted += enlistChunk(chunk);
-                    long released = Math.min(held, chunkBytes);
-                    rosters.hold(-released);
-                    held -= released;
-                    chunk.clear();
-                    chunkBytes = 0;
-                }
-            }
-        } finally {
-            rosters.hold(-held);
-        }
-        return enlisted;
-    }
-
-    /** Sends one command to each roster that gets new workers. */
-    private int enlistChunk(List<NewWorker> workers) {
-        Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
-        workers.stream()
-                .collect(Collectors.groupingBy(worker -> rosters.key(worker.name())))
-                .forEach((key, part) -> commands.put(
-                        key, new WorkerCommand.EnlistWorkers(UUID.randomUUID(), NewWorkers.of(part), clock.millis())));
-        return rosters.change(commands);
-    }
-
-    /** Throws an {@link InsufficientMemoryException} unless this worker fits into the heaps of the cluster. */
-    void reserve(NewWorker worker) {
-        reserve(List.of(worker.name()), HeapRegions.bytesOf(worker));
-    }
-
-    /**
-     * Returns the reserved bytes. If the memory does not suffice, only new names count, because an application may
-     * enlist all its workers at each start.
-     */
-    private long reserve(List<String> names, long bytes) {
-        try {
-            rosters.reserve(bytes);
-            return bytes;
-        } catch (InsufficientMemoryException e) {
-            long newNames = (long) names.size()
-                    - rosters.count(WorkerSelection.named(names)).workers();
-            long newBytes = bytes / names.size() * newNames;
-            rosters.reserve(newBytes);
-            return newBytes;
-        }
+        return enlistments.enlist(states);
     }
 
     // ---- Messages
@@ -373,7 +274,7 @@ public class KindWorkers<S> implements Workers<S> {
     public void put(String name, S state) {
         byte[] json = encoder.encode(name, state);
         rollbacks.requireNoTransaction("put");
-        updater.put(name, state, json, () -> enlistInChunks(Map.of(name, state)) > 0);
+        updater.put(name, state, json, () -> enlistments.enlist(Map.of(name, state)) > 0);
     }
 
     @Override

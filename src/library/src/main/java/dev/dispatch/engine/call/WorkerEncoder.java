@@ -2,6 +2,7 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.roster.WorkerName;
+import dev.dispatch.engine.model.schedule.Timing;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.state.UnplacedFieldsException;
@@ -18,6 +19,16 @@ import org.jspecify.annotations.Nullable;
  */
 record WorkerEncoder<S>(WorkerKind<S> kind) {
 
+    /** A new worker that has no deadline yet. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record CheckedWorker(String name, byte[] state, Timing timing) {
+
+        /** {@code position} is the worker's place in its batch, from 0 to 1, by which periodic turns are spread. */
+        NewWorker enlistedAt(long now, double position, @Nullable String trace) {
+            return new NewWorker(name, state, timing.afterEnlistment(now, position), trace);
+        }
+    }
+
     /** Checks the name of a worker that may be new. */
     String checkName(String name) {
         Objects.requireNonNull(name, "The name of a worker is null");
@@ -29,17 +40,11 @@ record WorkerEncoder<S>(WorkerKind<S> kind) {
         return withNameInErrors(name, () -> WorkerName.requireUnchanged(name));
     }
 
-    /**
-     * Checks and encodes a new worker.
-     *
-     * @param position the worker's position in its batch, from 0 to 1, by which periodic turns are spread
-     */
-    NewWorker newWorker(String givenName, S state, long now, double position, @Nullable String trace) {
+    /** Checks and encodes a new worker. */
+    CheckedWorker check(String givenName, S state) {
         String name = checkName(givenName);
         requireState(name, state);
-        return withNameInErrors(
-                name,
-                () -> new NewWorker(name, kind.write(state), kind.timing(state).afterEnlistment(now, position), trace));
+        return withNameInErrors(name, () -> new CheckedWorker(name, kind.write(state), kind.timing(state)));
     }
 
     Message newMessage(String givenName, WorkerMessage<S> message, long now, Message.@Nullable Caller caller) {

@@ -25,7 +25,11 @@ public final class HeapRegions {
     private HeapRegions() {}
 
     public static long bytesOf(NewWorker worker) {
-        return RosterBytes.ofWorker(worker.name(), worker.state()) + padding(worker.state().length);
+        return bytesOfWorker(worker.name(), worker.state());
+    }
+
+    public static long bytesOfWorker(String name, byte[] state) {
+        return RosterBytes.ofWorker(name, state) + padding(state.length);
     }
 
     public static long bytesOf(Message message) {

@@ -1,0 +1,118 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.call.WorkerEncoder.CheckedWorker;
+import dev.dispatch.engine.cluster.protocol.HeapRegions;
+import dev.dispatch.engine.cluster.protocol.RosterCommand;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.NewWorkers;
+import dev.dispatch.worker.InsufficientMemoryException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Checks new workers, reserves their memory, and sends them to their rosters. Thread-safe. */
+record Enlistments<S>(WorkerEncoder<S> encoder, KindConnection<S> rosters, InstantSource clock) {
+
+    /** A large batch is sent in chunks of this size, some 20,000 small workers. More would delay turns and calls. */
+    private static final int CHUNK_BYTES = 5_000_000;
+
+    /** To bound the memory, only this much of a batch stays encoded after its check. The rest is encoded again. */
+    private static final int KEPT_BYTES = 6 * CHUNK_BYTES;
+
+    /** A worker that has passed its check. {@code kept} is null if it must be encoded again. */
+    private record Candidate<S>(
+            String name, S state, long bytes, @Nullable CheckedWorker kept) {}
+
+    /** Enlists the workers whose names are free, and returns their number. Checks all before it enlists any. */
+    long enlist(Map<String, S> states) {
+        List<Candidate<S>> all = new ArrayList<>(states.size());
+        long bytes = 0;
+        for (Map.Entry<String, S> entry : states.entrySet()) {
+            CheckedWorker worker = encoder.check(entry.getKey(), entry.getValue());
+            long size = HeapRegions.bytesOfWorker(worker.name(), worker.state());
+            bytes += size;
+            all.add(new Candidate<>(worker.name(), entry.getValue(), size, bytes <= KEPT_BYTES ? worker : null));
+        }
+        if (bytes > CHUNK_BYTES) {
+            // In another order, the save of each chunk would write pages all over the table
+            all.sort(Comparator.comparing(Candidate::name));
+        }
+        return enlistInChunks(all, reserve(all.stream().map(Candidate::name).toList(), bytes));
+    }
+
+    private long enlistInChunks(List<Candidate<S>> all, long reserved) {
+        // Other callers must not get the memory of the chunks that are not sent yet
+        long held = Math.max(0, reserved - CHUNK_BYTES);
+        rosters.hold(held);
+        long enlisted = 0;
+        int from = 0;
+        long chunkBytes = 0;
+        try {
+            for (int to = 1; to <= all.size(); to++) {
+                chunkBytes += all.get(to - 1).bytes();
+                if (chunkBytes >= CHUNK_BYTES || to == all.size()) {
+                    enlisted += send(all.subList(from, to));
+                    long released = Math.min(held, chunkBytes);
+                    rosters.hold(-released);
+                    held -= released;
+                    from = to;
+                    chunkBytes = 0;
+                }
+            }
+        } finally {
+            rosters.hold(-held);
+        }
+        return enlisted;
+    }
+
+    /**
+     * Sends one command to each roster that gets new workers. Each chunk spreads its first turns from the present time,
+     * or the later chunks would be overdue at once.
+     */
+    private int send(List<Candidate<S>> chunk) {
+        long now = clock.millis();
+        String trace = encoder.kind().trace();
+        Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
+        IntStream.range(0, chunk.size())
+                .mapToObj(index -> encoded(chunk.get(index)).enlistedAt(now, (double) index / chunk.size(), trace))
+                .collect(Collectors.groupingBy(worker -> rosters.key(worker.name())))
+                .forEach((key, part) -> commands.put(
+                        key, new WorkerCommand.EnlistWorkers(UUID.randomUUID(), NewWorkers.of(part), clock.millis())));
+        return rosters.change(commands);
+    }
+
+    private CheckedWorker encoded(Candidate<S> worker) {
+        return worker.kept() != null ? worker.kept() : encoder.check(worker.name(), worker.state());
+    }
+
+    /** Throws an {@link InsufficientMemoryException} unless this worker fits into the heaps of the cluster. */
+    void reserve(NewWorker worker) {
+        reserve(List.of(worker.name()), HeapRegions.bytesOf(worker));
+    }
+
+    /**
+     * Returns the reserved bytes. If the memory does not suffice, only new names count, because an application may
+     * enlist all its workers at each start.
+     */
+    private long reserve(List<String> names, long bytes) {
+        try {
+            rosters.reserve(bytes);
+            return bytes;
+        } catch (InsufficientMemoryException e) {
+            long newNames = (long) names.size()
+                    - rosters.count(WorkerSelection.named(names)).workers();
+            long newBytes = bytes / names.size() * newNames;
+            rosters.reserve(newBytes);
+            return newBytes;
+        }
+    }
+}
