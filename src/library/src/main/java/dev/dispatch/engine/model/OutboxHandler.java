@@ -116,7 +116,8 @@ public final class OutboxHandler {
      */
     void startTimeouts(long now) {
         for (int slot = 0; slot < workers.size(); slot++) {
-            if (workers.entry(slot).holds().outbox() == TurnHolds.UNTIL_FIRST_EXCHANGE) {
+            WorkerEntry entry = workers.entryIfUnpacked(slot);
+            if (entry != null && entry.holds().outbox() == TurnHolds.UNTIL_FIRST_EXCHANGE) {
                 hold(workers.name[slot], now + TIMEOUT_MILLIS);
             }
         }

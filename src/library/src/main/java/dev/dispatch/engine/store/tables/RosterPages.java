@@ -7,11 +7,13 @@ import dev.dispatch.engine.sql.Dialect;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
@@ -24,20 +26,22 @@ import org.springframework.jdbc.core.simple.JdbcClient;
  * @param beforeKeys sorts before all values of that column
  */
 record RosterPages(String table, String key, Object beforeKeys) {
-    /** The value before all names is not empty, because some databases take an empty text for null. */
-    static final RosterPages WORKERS = new RosterPages("dispatch_workers", "name", " ");
+    /** Sorts before all names and kinds. It is not empty, because some databases take an empty text for null. */
+    static final String BEFORE_TEXTS = " ";
 
+    static final RosterPages WORKERS = new RosterPages("dispatch_workers", "name", BEFORE_TEXTS);
     static final RosterPages MESSAGES = new RosterPages("dispatch_messages", "arrival", -1L);
 
     private static final int MAX_BYTES = 4 << 20;
     private static final int FIRST_ROWS = 500;
     private static final int MAX_ROWS = 5_000;
 
-    private record Row<T>(RosterId roster, Object key, long bytes, T content) {}
+    /** Only the last row of a full page has its key, because a text is costly to read from SQLite. */
+    private record Row<T>(RosterId roster, @Nullable Object key, long bytes, T content) {}
 
     /** Returns a query for the rows after a key. Its parameters have the names of the key's columns. */
     private String select(Dialect dialect, String columns, int rows) {
-        return "SELECT %s FROM %s WHERE %s ORDER BY kind, roster, %s%s"
+        return "SELECT %s, NULLIF(kind, :kind) AS other_kind FROM %s WHERE %s ORDER BY kind, roster, %s%s"
                 .formatted(columns, table, dialect.afterKey("kind", "roster", key), key, dialect.limit(rows));
     }
 
@@ -64,7 +68,11 @@ record RosterPages(String table, String key, Object beforeKeys) {
             long allowed = rows == 1 ? Integer.MAX_VALUE : MAX_BYTES / rows;
             Map<String, Object> parameters =
                     Map.of("kind", first.kind(), "roster", first.key(), key, after, "bytes", allowed);
-            List<Row<T>> page = query(database, select(database.dialect(), columns, rows), parameters, content);
+            List<Row<T>> page = query(
+                    database,
+                    select(database.dialect(), columns, rows),
+                    parameters,
+                    rowMapper(first.kind(), rows, content));
             Row<T> last = page.size() == rows ? page.get(rows - 1) : null;
             long largest = page.stream().mapToLong(Row::bytes).max().orElse(0);
             rows = (int) Math.max(1, Math.min(Math.min(MAX_ROWS, 2 * rows), MAX_BYTES / (largest + largest / 2 + 1)));
@@ -76,7 +84,7 @@ record RosterPages(String table, String key, Object beforeKeys) {
                     receiver.accept(row.roster(), row.content());
                 }
             }
-            after = last != null && rest.contains(last.roster()) ? last.key() : beforeKeys;
+            after = last != null && rest.contains(last.roster()) ? Objects.requireNonNull(last.key()) : beforeKeys;
             Set<RosterId> complete = last != null
                     ? rest.headSet(last.roster())
                     : database.dialect().pagesWithinFirstColumn()
@@ -104,17 +112,21 @@ record RosterPages(String table, String key, Object beforeKeys) {
         return sum.sum();
     }
 
-    private <T> List<Row<T>> query(
-            Database database, String select, Map<String, Object> parameters, RowMapper<T> content) {
-        return database.queryByIndex(jdbc -> JdbcClient.create(
-                        database.dialect().committedOnly(jdbc))
-                .sql(select)
-                .params(parameters)
-                .query((row, index) -> new Row<T>(
-                        new RosterId(row.getString("kind"), row.getInt("roster")),
-                        row.getObject(key),
-                        row.getLong("bytes"),
-                        content.mapRow(row, index)))
-                .list());
+    private <T> RowMapper<Row<T>> rowMapper(String firstKind, int rows, RowMapper<T> content) {
+        return (row, index) -> new Row<>(
+                new RosterId(Objects.requireNonNullElse(row.getString("other_kind"), firstKind), row.getInt("roster")),
+                index == rows - 1 ? row.getObject(key) : null,
+                row.getLong("bytes"),
+                content.mapRow(row, index));
+    }
+
+    private static <T> List<T> query(
+            Database database, String select, Map<String, Object> parameters, RowMapper<T> rows) {
+        return database.queryByIndex(
+                jdbc -> JdbcClient.create(database.dialect().committedOnly(jdbc))
+                        .sql(select)
+                        .params(parameters)
+                        .query(rows)
+                        .list());
     }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -140,9 +141,19 @@ enum WorkerColumn {
 
     /** Builds the worker of a row that begins with {@linkplain #ALL all columns}, in their order. */
     static WorkerSnapshot read(ResultSet row) throws SQLException {
+        return read(row, STATE.getString(row));
+    }
+
+    /** Like {@link #read}, but empty if the query has left out the {@linkplain #LARGE large columns}. */
+    static Optional<WorkerSnapshot> readIfComplete(ResultSet row) throws SQLException {
+        String state = STATE.getString(row);
+        return state == null ? Optional.empty() : Optional.of(read(row, state));
+    }
+
+    private static WorkerSnapshot read(ResultSet row, String state) throws SQLException {
         AttemptsColumn attempts = AttemptsColumn.read(ATTEMPTS.getString(row));
         WorkerEntry entry = new WorkerEntry(
-                state(STATE.getString(row), EXACT_STATE.getString(row)),
+                state(state, EXACT_STATE.getString(row)),
                 VERSION.getLong(row),
                 LAST_TURN_AT.getLongOr(row, WorkerEntry.NO_TURN),
                 TOOK_MILLIS.getInt(row),
@@ -217,7 +228,7 @@ enum WorkerColumn {
 
     private long getLongOr(ResultSet row, long ifNull) throws SQLException {
         long number = getLong(row);
-        return row.wasNull() ? ifNull : number;
+        return number == 0 && row.wasNull() ? ifNull : number;
     }
 
     private static int flag(boolean isSet) {

@@ -43,10 +43,18 @@ public final class WorkerQueries {
                 .findFirst();
     }
 
-    /** The kinds that have living workers. */
+    /** The kinds that have living workers. It skips from kind to kind, because {@code DISTINCT} would read all rows. */
     List<String> kinds() {
-        return database.query(jdbc ->
-                jdbc.queryForList("SELECT DISTINCT kind FROM dispatch_workers WHERE ended_at IS NULL", String.class));
+        String select = "SELECT kind FROM dispatch_workers WHERE kind > ? AND ended_at IS NULL ORDER BY kind"
+                + database.dialect().limit(1);
+        List<String> kinds = new ArrayList<>();
+        List<String> next = List.of(RosterPages.BEFORE_TEXTS);
+        while (!next.isEmpty()) {
+            String after = next.getFirst();
+            next = database.queryByIndex(jdbc -> jdbc.query(select, (row, index) -> row.getString(1), after));
+            kinds.addAll(next);
+        }
+        return kinds;
     }
 
     /** The states of some living workers of a kind. */

@@ -61,7 +61,7 @@ final class WorkerRowLoader {
                 database,
                 empty.keySet(),
                 COLUMNS.replace(":since", String.valueOf(now - FencedTable.ENDS_MILLIS)),
-                (row, index) -> row.getString("state") == null ? Optional.empty() : Optional.of(WorkerColumn.read(row)),
+                (row, index) -> WorkerColumn.readIfComplete(row),
                 (id, worker) -> worker.ifPresent(found -> restore(found, rosters.apply(id))),
                 complete -> {
                     Map<RosterId, WorkerRoster> filled = new TreeMap<>();

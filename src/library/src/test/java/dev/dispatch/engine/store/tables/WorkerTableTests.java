@@ -413,6 +413,28 @@ class WorkerTableTests {
         assertThat(rows()).containsExactlyInAnyOrder("Ada", "Mail", "a", "b", "c", "d");
     }
 
+    @Test
+    void kindsAreThoseWithLivingWorkers() {
+        save(worker("Ada", 1, "1", null, 0), worker("Bob", 1, "1", null, 0), ended("Cy", NOW));
+        Checkpoints.save(table, Map.of(new RosterId("mails", 5), List.of(ended("Mail", NOW))));
+        Checkpoints.save(table, Map.of(new RosterId("Sites", 1), List.of(worker("Ada", 1, "1", null, 0))));
+        Checkpoints.save(table, Map.of(new RosterId("tasks", 9), List.of(worker("Ada", 1, "1", null, 0))));
+
+        assertThat(new WorkerQueries(table.database()).kinds()).containsExactlyInAnyOrder("Sites", "sites", "tasks");
+    }
+
+    @Test
+    void loadTellsKindsApartThatDifferOnlyInCase() {
+        RosterId upper = new RosterId("Sites", SITES.key());
+        save(worker("Ada", 1, "1", null, 0));
+        Checkpoints.save(table, Map.of(upper, List.of(worker("Bob", 1, "1", null, 0))));
+
+        Map<RosterId, WorkerRoster> loaded = load(Set.of(upper, SITES));
+
+        assertThat(Objects.requireNonNull(loaded.get(upper)).names()).containsExactly("Bob");
+        assertThat(Objects.requireNonNull(loaded.get(SITES)).names()).containsExactly("Ada");
+    }
+
     private List<String> listed(String search, long since, int page, int size) {
         return reader().listEnded("sites", search, since, page, size).workers().stream()
                 .map(WorkerSnapshot::name)
