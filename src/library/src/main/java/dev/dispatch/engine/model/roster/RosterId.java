@@ -1,7 +1,20 @@
 package dev.dispatch.engine.model.roster;
 
+import org.jspecify.annotations.Nullable;
+
 /** Identifies a roster by its kind and its key. Sorts like the primary key in the store. */
 public record RosterId(String kind, int key) implements Comparable<RosterId> {
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof RosterId id && key == id.key && kind.equals(id.kind);
+    }
+
+    /** With the hash of a record, the rosters of kinds with similar names would collide. */
+    @Override
+    public int hashCode() {
+        return kind.hashCode() * 0x9E3779B9 + key;
+    }
+
     @Override
     public int compareTo(RosterId other) {
         return kind.equals(other.kind) ? Integer.compare(key, other.key) : compareCodePoints(kind, other.kind);
