@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Gatherers;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.stereotype.Component;
 
@@ -29,6 +30,9 @@ record BatchWorker(
 
     /** The heroes of a chunk take their turns together, so a larger one would make those turns late. */
     private static final int CHUNK_SIZE = 5_000;
+
+    /** Concurrent lookups share their round trips. */
+    private static final int CONCURRENT_LOOKUPS = 250;
 
     @Override
     public Batch turn(Batch batch, Turn turn) {
@@ -76,13 +80,17 @@ record BatchWorker(
         if (added == chunk.size()) {
             return chunk.size();
         }
-        // Some names were taken. The seed tells a hero of an earlier attempt from a stranger
         long found = chunk.entrySet().stream()
-                .filter(own -> heroes.find(own.getKey())
-                        .filter(hero -> hero.state().career().seed()
-                                == own.getValue().career().seed())
-                        .isPresent())
+                .gather(Gatherers.mapConcurrent(CONCURRENT_LOOKUPS, own -> isEnlisted(own.getKey(), own.getValue())))
+                .filter(Boolean::booleanValue)
                 .count();
         return (int) Math.max(added, found); // some may have fallen already
+    }
+
+    /** The seed tells a hero of an earlier attempt from a stranger with the same name. */
+    private boolean isEnlisted(String name, Superhero own) {
+        return heroes.find(name)
+                .filter(hero -> hero.state().career().seed() == own.career().seed())
+                .isPresent();
     }
 }
