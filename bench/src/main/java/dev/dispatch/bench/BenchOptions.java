@@ -26,7 +26,7 @@ final class BenchOptions {
             arity = "0..*",
             paramLabel = "SCENARIO",
             description =
-                    "Scenarios to run. Of centers: start, steady, failover, batch or live; default: all of these. Of the library: workers, messages, footprint, restart, idle, enlist, discard or asleep.")
+                    "Scenarios to run. Of centers: start, steady, failover, batch or live; default: all of these. Of the library: workers, messages, footprint, restart, idle, enlist, discard, asleep or operations.")
     private List<String> names = new ArrayList<>();
 
     @Option(

@@ -1,30 +1,20 @@
 package dev.dispatch.bench;
 
-import dev.dispatch.bench.cluster.BenchException;
-import dev.dispatch.bench.cluster.Http;
-import dev.dispatch.bench.cluster.Machine;
 import dev.dispatch.bench.cluster.Node;
-import dev.dispatch.bench.cluster.Ports;
 import dev.dispatch.bench.cluster.Wait;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /** Measures whether the cost of one instance follows its work, with many kinds, workers or dead letters. */
 final class ScaleScenario extends Scenario {
-    private static final Pattern JARS = Pattern.compile(WebApplication.DISPATCH + "|sqlite-jdbc-.*");
-    private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final int CHUNK = 100_000;
 
     /** A job, with its name in the report. */
-    private record Job(String name, Function<Application, Measurements> measurement) {}
+    private record Job(String name, Function<ScaleInstance, Measurements> measurement) {}
 
     private static final Map<String, List<Job>> JOBS = Map.of(
             "idle",
@@ -77,7 +67,7 @@ final class ScaleScenario extends Scenario {
                 Map<String, String> labels = Row.labels("job", job.name(), "Dispatch", build);
                 if (own.size() == done) { // a failed run ends the row
                     rows.put(build, context.attempt(labels, () -> {
-                        own.add(job.measurement().apply(Application.withEmptyStore(context, classPath)));
+                        own.add(job.measurement().apply(ScaleInstance.withEmptyStore(context, classPath)));
                         context.log(labels, own.getLast());
                         return Row.ofRuns(labels, own);
                     }));
@@ -87,7 +77,7 @@ final class ScaleScenario extends Scenario {
         return List.copyOf(rows.values());
     }
 
-    private static Measurements idle(Application application, int kinds) {
+    private static Measurements idle(ScaleInstance application, int kinds) {
         long start = System.nanoTime();
         try (Node node = application.start("--bench.kinds=" + kinds)) {
             Measurements started = new Measurements().with("seconds", Wait.secondsSince(start));
@@ -99,76 +89,32 @@ final class ScaleScenario extends Scenario {
         }
     }
 
-    private static Measurements enlist(Application application) {
+    private static Measurements enlist(ScaleInstance application) {
         try (Node node = application.start()) {
             return application.post(node, "/items?from=0&asleep=false&count=" + CHUNK, "");
         }
     }
 
-    private static Measurements discard(Application application, int letters) {
+    private static Measurements discard(ScaleInstance application, int letters) {
         try (Node node = application.start()) {
             application.post(node, "/letters?count=" + letters, "");
             return application.post(node, "/dispatch/api/kinds/inboxes/dead-letters/discard", "{\"all\": true}");
         }
     }
 
-    private static Measurements restart(Application application, int workers) {
+    private static Measurements restart(ScaleInstance application, int workers) {
         try (Node node = application.start()) {
             for (int from = 0; from < workers; from += CHUNK) {
                 application.post(node, "/items?asleep=true&from=%d&count=%d".formatted(from, CHUNK), "");
             }
             node.terminate();
-            node.awaitEnd(LIMIT);
+            node.awaitEnd(ScaleInstance.LIMIT);
         }
         long start = System.nanoTime();
         try (Node node = application.start()) {
             Measurements started = new Measurements().with("seconds", Wait.secondsSince(start));
             Wait.sleep(application.context().window());
             return started.with("cpu", node.cpuSeconds());
-        }
-    }
-
-    private record Application(BenchContext context, String jars, Path store) {
-
-        static Application withEmptyStore(BenchContext context, String classPath) {
-            Path store = context.logs().toAbsolutePath().resolve("scale.db");
-            try {
-                for (String part : List.of("", "-wal", "-shm")) {
-                    Files.deleteIfExists(Path.of(store + part));
-                }
-            } catch (IOException e) {
-                throw new BenchException("cannot delete " + store, e);
-            }
-            return new Application(context, WebApplication.jars(classPath, JARS), store);
-        }
-
-        Node start(String... settings) {
-            List<String> arguments = new ArrayList<>(List.of(
-                    "--dispatch.store.type=sqlite",
-                    "--dispatch.store.file=" + store,
-                    "--dispatch.web.local=true",
-                    "--logging.level.dev.dispatch=error")); // each dead letter has a line
-            arguments.addAll(List.of(settings));
-            ProcessBuilder process = WebApplication.process(context, jars, List.of(), "ScaleApplication", arguments);
-            Node node =
-                    Node.start("scale", Machine.LOOPBACK, Ports.http(0), process, store.resolveSibling("scale.log"));
-            try {
-                Wait.until("the application has started", LIMIT, () -> {
-                    node.requireAlive();
-                    return context.http().isOk(node.uri("/ready"));
-                });
-                return node;
-            } catch (BenchException e) {
-                node.close();
-                throw e;
-            }
-        }
-
-        Measurements post(Node node, String path, String body) {
-            double cpu = node.cpuSeconds();
-            long start = System.nanoTime();
-            context.http().send(Http.post(node.uri(path), body, LIMIT));
-            return new Measurements().with("seconds", Wait.secondsSince(start)).with("cpu", node.cpuSeconds() - cpu);
         }
     }
 }

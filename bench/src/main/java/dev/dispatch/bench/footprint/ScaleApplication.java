@@ -77,7 +77,10 @@ public class ScaleApplication {
         this.inboxes = inboxes;
     }
 
-    /** Starts the application. The setting {@code bench.kinds} is the number of its kinds. */
+    /**
+     * Starts the application. The setting {@code bench.kinds} is the number of its kinds, and {@code bench.operations}
+     * adds the {@link Operations}.
+     */
     public static void main(String[] arguments) {
         new SpringApplicationBuilder(ScaleApplication.class)
                 .initializers((GenericApplicationContext context) -> {
@@ -86,6 +89,9 @@ public class ScaleApplication {
                     int kinds = context.getEnvironment().getProperty("bench.kinds", Integer.class, 2);
                     for (int kind = 2; kind < kinds; kind++) {
                         context.registerBean("idle" + kind, Counters.Counter.class, Counters.Counter::new);
+                    }
+                    if (context.getEnvironment().getProperty("bench.operations", Boolean.class, false)) {
+                        Operations.registerIn(context);
                     }
                 })
                 .run(arguments);
