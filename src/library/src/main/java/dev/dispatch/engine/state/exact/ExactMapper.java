@@ -54,7 +54,9 @@ public final class ExactMapper {
                 readsDefaults && !application.isEnabled(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES),
                 application.serializationConfig());
         // Before all modules, so that the deserializers of the application win
-        mapper.deserializerFactory(mapper.deserializerFactory().withAdditionalDeserializers(losses.optionalNumbers()));
+        mapper.deserializerFactory(mapper.deserializerFactory()
+                .withAdditionalDeserializers(losses.optionalNumbers())
+                .withValueInstantiators(new FastConstructors()));
         if (readsDefaults) {
             mapper.deserializerFactory(
                     mapper.deserializerFactory().withDeserializerModifier(new EnumDefaults(application)));
@@ -69,8 +71,7 @@ public final class ExactMapper {
                         .addSerializerModifier(new ExactZones.Writing())
                         .addDeserializerModifier(losses) // wraps the following ones
                         .addDeserializerModifier(new ExactZones.Reading())
-                        .addDeserializerModifier(names)
-                        .addValueInstantiators(new FastConstructors());
+                        .addDeserializerModifier(names);
                 if (!readsDefaults) {
                     mapper.disable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
                 }
