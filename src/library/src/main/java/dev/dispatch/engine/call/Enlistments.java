@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +26,12 @@ record Enlistments<S>(WorkerEncoder<S> encoder, KindConnection<S> rosters, Insta
     /** A large batch is sent in chunks of this size, some 20,000 small workers. More would delay turns and calls. */
     private static final int CHUNK_BYTES = 5_000_000;
 
-    /** To bound the memory, only this much of a batch stays encoded after its check. The rest is encoded again. */
-    private static final int KEPT_BYTES = 6 * CHUNK_BYTES;
+    /**
+     * How many chunks may stay encoded after their check, besides the first of each batch. The others are encoded
+     * again. It is static, like the heap of which it takes 3 %.
+     */
+    static final Semaphore KEPT_CHUNKS =
+            new Semaphore((int) Math.min(100, Runtime.getRuntime().maxMemory() / 32 / CHUNK_BYTES));
 
     /** A worker that has passed its check. {@code kept} is null if it must be encoded again. */
     private record Candidate<S>(
@@ -36,20 +41,30 @@ record Enlistments<S>(WorkerEncoder<S> encoder, KindConnection<S> rosters, Insta
     long enlist(Map<String, S> states) {
         List<Candidate<S>> all = new ArrayList<>(states.size());
         long bytes = 0;
-        for (Map.Entry<String, S> entry : states.entrySet()) {
-            CheckedWorker worker = encoder.check(entry.getKey(), entry.getValue());
-            long size = HeapRegions.bytesOfWorker(worker.name(), worker.state());
-            bytes += size;
-            all.add(new Candidate<>(worker.name(), entry.getValue(), size, bytes <= KEPT_BYTES ? worker : null));
+        int keptChunks = 0;
+        try {
+            for (Map.Entry<String, S> entry : states.entrySet()) {
+                CheckedWorker worker = encoder.check(entry.getKey(), entry.getValue());
+                long size = HeapRegions.bytesOfWorker(worker.name(), worker.state());
+                bytes += size;
+                if (bytes / CHUNK_BYTES == keptChunks + 1 && KEPT_CHUNKS.tryAcquire()) {
+                    keptChunks++;
+                }
+                all.add(new Candidate<>(
+                        worker.name(), entry.getValue(), size, bytes / CHUNK_BYTES <= keptChunks ? worker : null));
+            }
+            return enlistInChunks(all, bytes);
+        } finally {
+            KEPT_CHUNKS.release(keptChunks);
         }
+    }
+
+    private long enlistInChunks(List<Candidate<S>> all, long bytes) {
         if (bytes > CHUNK_BYTES) {
             // In another order, the save of each chunk would write pages all over the table
             all.sort(Comparator.comparing(Candidate::name));
         }
-        return enlistInChunks(all, reserve(all.stream().map(Candidate::name).toList(), bytes));
-    }
-
-    private long enlistInChunks(List<Candidate<S>> all, long reserved) {
+        long reserved = reserve(all.stream().map(Candidate::name).toList(), bytes);
         // Other callers must not get the memory of the chunks that are not sent yet
         long held = Math.max(0, reserved - CHUNK_BYTES);
         rosters.hold(held);

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.TestWorkers;
@@ -8,6 +9,7 @@ import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -45,14 +47,30 @@ class EnlistmentsTests {
     }
 
     @Test
-    void batchThatIsTooLargeToStayEncodedGivesEachWorkerItsOwnState() {
-        assertThat(sites.enlist(batch(700, "x".repeat(50_000)))).isEqualTo(700);
+    void batchThatCannotStayEncodedGivesEachWorkerItsOwnState() {
+        int permits = Enlistments.KEPT_CHUNKS.drainPermits();
+        try {
+            assertThat(sites.enlist(batch(700, "x".repeat(20_000)))).isEqualTo(700);
+        } finally {
+            Enlistments.KEPT_CHUNKS.release(permits);
+        }
 
         assertThat(sites.stream()
                         .filter(site ->
                                 site.name().equals("Site " + site.state().number()))
                         .count())
                 .isEqualTo(700);
+    }
+
+    @Test
+    void refusedBatchReturnsItsShareOfTheHeap() {
+        int permits = Enlistments.KEPT_CHUNKS.availablePermits();
+        Map<String, Site> batch = new LinkedHashMap<>(batch(700, "x".repeat(20_000)));
+        batch.put("Line\nbreak", new Site(0, ""));
+
+        assertThatIllegalArgumentException().isThrownBy(() -> sites.enlist(batch));
+
+        assertThat(Enlistments.KEPT_CHUNKS.availablePermits()).isEqualTo(permits);
     }
 
     @Test
