@@ -1,7 +1,6 @@
 package dev.dispatch.bench;
 
 import dev.dispatch.bench.cluster.JvmOptions;
-import dev.dispatch.bench.cluster.PeerSystem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +41,7 @@ final class BenchOptions {
             split = ",",
             paramLabel = "PEER",
             description =
-                    "Systems to measure; default: all. In steady, beside dispatch: pekko. In workers: dispatch, db-scheduler, dbos."
+                    "Systems to measure; default: all. In steady: centers, pekko. In workers: dispatch, db-scheduler, dbos."
                             + " In workers, the systems run in the given order."
                             + " If the speed of the machine drifts, alternate them: dispatch,dbos,dispatch,dbos."
                             + " In messages: dispatch, pipelined (a kind with @Pipelined), rows (plain rows in PostgreSQL).")
@@ -129,7 +128,7 @@ final class BenchOptions {
     List<String> peers() {
         List<String> known = Stream.of(
                         Stream.of(Peer.values()).map(Peer::toString),
-                        PeerSystem.NAMES.stream(),
+                        SteadyScenario.PEERS.stream(),
                         MessagesScenario.PEERS.stream())
                 .flatMap(names -> names)
                 .distinct()

@@ -16,6 +16,10 @@ import java.util.stream.Stream;
 
 /** Measures turns of immortal heroes, on Dispatch and on Pekko. */
 final class SteadyScenario extends Scenario {
+    private static final String CENTERS = "centers";
+
+    static final List<String> PEERS = List.of(CENTERS, "pekko");
+
     // With fewer heroes, other heap growth dominates
     private static final long MIN_HEROES_FOR_BYTES = 10_000;
     private static final double MEGABYTE = 1024 * 1024;
@@ -46,11 +50,10 @@ final class SteadyScenario extends Scenario {
     List<Row> rows(BenchContext context) {
         List<Row> rows = new ArrayList<>();
         for (Size size : context.sizes(List.of(Size.TWENTY_THOUSAND, Size.TWO_HUNDRED_THOUSAND))) {
-            Stream.concat(
-                            Stream.of(context.immortalCenters().measurable()),
-                            context.peers(PeerSystem.NAMES).stream()
-                                    .map(name -> PeerSystem.of(
-                                            name, context.peerOptions().measurable())))
+            context.peers(PEERS).stream()
+                    .map(name -> name.equals(CENTERS)
+                            ? context.immortalCenters().measurable()
+                            : PeerSystem.ofPekko(context.peerOptions().measurable()))
                     .forEach(system -> {
                         Map<String, String> labels = Row.labels("heroes", size, "contestant", system.name());
                         rows.add(context.attempt(labels, () -> row(context, system, size, labels)));

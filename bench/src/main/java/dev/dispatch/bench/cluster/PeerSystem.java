@@ -33,9 +33,6 @@ public record PeerSystem(
         int portOffset)
         implements SystemUnderTest {
 
-    /** The names of the peers that superheroes are compared with. */
-    public static final List<String> NAMES = List.of("pekko");
-
     // Hazelcast requires these
     private static final JvmOptions HAZELCAST_OPTIONS = JvmOptions.of("--add-modules java.se"
             + " --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED"
@@ -57,9 +54,9 @@ public record PeerSystem(
                 0);
     }
 
-    /** The peer with one of the {@link #NAMES}. */
-    public static PeerSystem of(String name, JvmOptions jvmOptions) {
-        return new PeerSystem(name, "", "dev.dispatch.bench.pekko.PekkoPeer", List.of(), jvmOptions);
+    /** Heroes as entities of Pekko. */
+    public static PeerSystem ofPekko(JvmOptions jvmOptions) {
+        return new PeerSystem("pekko", "", "dev.dispatch.bench.pekko.PekkoPeer", List.of(), jvmOptions);
     }
 
     /** An application with workers. */
