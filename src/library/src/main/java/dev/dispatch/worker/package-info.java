@@ -8,7 +8,7 @@
  * <h2>Corner cases of faults</h2>
  *
  * <ul>
- *   <li>A long save is not an outage of the store. A call waits for that save, or throws after 10 s.
+ *   <li>A long save is not an outage of the store. A call waits for that save, and throws after 10 s without progress.
  *   <li>An instance that alone has lost the database drains itself only if the others have room, and meet
  *       {@code minimum-instances}. If that soon happens again, the drain lasts at least five minutes.
  *   <li>After a split or a crash, calls wait a few seconds for the new member list.

@@ -124,18 +124,20 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
     public void open(ReplicatingClient client, Context context) {
         Optional<WorkerStore> store = context.store();
         boolean needsStore = client.properties().store().acknowledge() == Acknowledge.STORED;
+        CallerLimit callers = new CallerLimit(
+                kind.name(),
+                context.gates(),
+                store.flatMap(WorkerStore::borrowedPool).orElse(null),
+                needsStore);
         open = new Open(
                 context,
                 client,
                 new ReplyWaiter(this, client, context.acknowledgments(), workers.clock, CompletableFuture::new),
                 store.map(WorkerStore::outbox)
-                        .map(outbox -> new OutboxWriter(outbox, client.rosters(), client.nanoTime()))
+                        .map(outbox -> new OutboxWriter(
+                                outbox, client.rosters(), callers::canSpareConnection, client.nanoTime()))
                         .orElse(null),
-                new CallerLimit(
-                        kind.name(),
-                        context.gates(),
-                        store.flatMap(WorkerStore::borrowedPool).orElse(null),
-                        needsStore),
+                callers,
                 new WatchPoller(kind.name(), workers.watches, client));
     }
 

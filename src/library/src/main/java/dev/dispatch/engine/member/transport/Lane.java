@@ -126,7 +126,7 @@ final class Lane implements PartitionSpecificRunnable {
             long average = lagNanos;
             long lag = System.nanoTime() - scheduledAt;
             lagNanos = average + (lag - average) / AVERAGED_RUNS;
-            starvation.record(lag, THREADS.getCurrentThreadCpuTime());
+            starvation.record(lag, THREADS.isCurrentThreadCpuTimeSupported() ? THREADS.getCurrentThreadCpuTime() : -1);
             wasEmptied = queued.isEmpty();
             isScheduled.set(false);
             try {

@@ -8,7 +8,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class Starvation {
 
-    /** So a single pause, such as that of a garbage collection, moves the average by 3 ms at most. */
+    /**
+     * Caps a sample, so that a single pause, such as that of a garbage collection, moves the average by 3 ms at most.
+     */
     private static final long MAX_SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(24);
 
     private static final int AVERAGED_RUNS = 8;

@@ -63,7 +63,7 @@ final class RowCodec {
     }
 
     /**
-     * Packs an entry into a row. Reuses {@code old} if it has the right length, or is one step longer. So a length that
+     * Packs an entry into a row. Reuses {@code old} if it has the right length, or is 8 bytes longer. So a length that
      * varies a little leaves nothing for the garbage collector to copy.
      */
     byte[] pack(WorkerEntry entry, byte @Nullable [] old) {

@@ -9,7 +9,7 @@ public record RosterId(String kind, int key) implements Comparable<RosterId> {
         return other instanceof RosterId id && key == id.key && kind.equals(id.kind);
     }
 
-    /** With the hash of a record, the rosters of kinds with similar names would collide. */
+    /** With the default hash of a record, the rosters of kinds with similar names would collide. */
     @Override
     public int hashCode() {
         return kind.hashCode() * 0x9E3779B9 + key;

@@ -86,7 +86,7 @@ final class SqliteDialect extends Dialect {
         return List.of();
     }
 
-    /** Without the outer query of the keys, SQLite 3.55 scans the whole table for them. */
+    /** Without the extra {@code SELECT *}, SQLite 3.55 scans the whole table for the keys. */
     @Override
     public String delete(Upsert table, String condition, int rows) {
         return "DELETE FROM %1$s WHERE (%2$s) IN (SELECT * FROM (SELECT %2$s FROM %1$s WHERE %3$s LIMIT %4$s))"

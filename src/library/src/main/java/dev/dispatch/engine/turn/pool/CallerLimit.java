@@ -36,10 +36,21 @@ public final class CallerLimit {
 
     /** Counts this thread as a caller of each pool of which it holds a connection, until the result is closed. */
     public Wait begin() {
-        Wait wait = new Wait(
-                gates.stream().filter(gate -> gate.pool.isHeldByThisThread()).toList());
+        Wait wait = new Wait(heldByThisThread());
         wait.held.forEach(gate -> gate.callers.add(wait));
         return wait;
+    }
+
+    /**
+     * Whether this thread holds connections of known pools, and each of those pools has half of its connections free.
+     */
+    public boolean canSpareConnection() {
+        List<PoolGate> held = heldByThisThread();
+        return !held.isEmpty() && held.stream().allMatch(gate -> gate.pool.isHalfFree());
+    }
+
+    private List<PoolGate> heldByThisThread() {
+        return gates.stream().filter(gate -> gate.pool.isHeldByThisThread()).toList();
     }
 
     /** The wait of one thread for a worker. */

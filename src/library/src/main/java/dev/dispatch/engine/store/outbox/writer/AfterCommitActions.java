@@ -111,6 +111,7 @@ final class AfterCommitActions implements TransactionSynchronization {
             }
             written.forEach((writer, workers) -> writer.wake(workers, onlyEnlists));
             runActions();
+            written.keySet().stream().findAny().ifPresent(OutboxWriter::pauseIfOverloaded);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.dispatch.engine.store.outbox.writer;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.dialect.Dialects;
 import dev.dispatch.engine.sql.pool.EmbeddedDatabaseCheck;
 import dev.dispatch.engine.sql.session.StoreJdbcTemplate;
 import dev.dispatch.engine.sql.session.WaitListener;
@@ -55,6 +56,11 @@ public final class OutboxInserter {
     /** Whether the data source gives this thread a connection to the database of the store. */
     boolean reachesStore() {
         return routeCheck.test(jdbc);
+    }
+
+    /** Whether a connection that has committed may still keep all others from writing. */
+    boolean hasSingleWriter() {
+        return store.dialect().equals(Dialects.SQLITE);
     }
 
     BoundConnection boundConnection() {

@@ -6,6 +6,7 @@ import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.store.outbox.RelayNotifier;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** Writes the rows of a kind to the outbox, and wakes the owners of their workers after the commit. Thread-safe. */
@@ -15,10 +16,15 @@ public final class OutboxWriter {
     private final WakeUpBatcher owners;
     private final Backpressure backpressure;
 
-    public OutboxWriter(OutboxInserter outbox, Rosters rosters, LongSupplier nanoTime) {
+    /** {@code canSpareConnection} says whether the pool can do without the connection of the calling thread. */
+    public OutboxWriter(
+            OutboxInserter outbox, Rosters rosters, BooleanSupplier canSpareConnection, LongSupplier nanoTime) {
         this.outbox = outbox;
         this.owners = new WakeUpBatcher(new RelayNotifier(rosters)::wake, rosters::lagNanos, nanoTime);
-        this.backpressure = new Backpressure(rosters::starvationNanos, nanoTime);
+        this.backpressure = new Backpressure(
+                rosters::starvationNanos,
+                () -> !outbox.hasSingleWriter() && canSpareConnection.getAsBoolean(),
+                nanoTime);
     }
 
     /** Writes a row in the present transaction; returns false if that is on another database. */
@@ -36,9 +42,12 @@ public final class OutboxWriter {
         return true;
     }
 
-    /** Must follow a commit. May pause the calling thread; see {@link Backpressure}. */
     void wake(Set<WorkerId> workers, boolean onlyEnlists) {
         owners.wake(workers, onlyEnlists);
+    }
+
+    /** Must follow each commit once; see {@link Backpressure}. */
+    void pauseIfOverloaded() {
         long pause = backpressure.afterCommit(Thread.currentThread().threadId());
         if (pause > 0) {
             LockSupport.parkNanos(pause);

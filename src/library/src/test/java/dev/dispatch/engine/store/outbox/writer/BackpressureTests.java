@@ -12,8 +12,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class BackpressureTests {
     private long starvationMillis = 20;
+    private boolean canSpareConnection = true;
     private long now;
-    private final Backpressure backpressure = new Backpressure(() -> MILLISECONDS.toNanos(starvationMillis), () -> now);
+    private final Backpressure backpressure =
+            new Backpressure(() -> MILLISECONDS.toNanos(starvationMillis), () -> canSpareConnection, () -> now);
 
     @ParameterizedTest(name = "{0} ms of starvation: {1} ms")
     @CsvSource({"0, 0", "3, 0", "4, 8", "15, 96", "16, 100", "24, 100"})
@@ -24,13 +26,20 @@ class BackpressureTests {
     }
 
     @Test
+    void callerWhoseConnectionIsNeededNeverPauses() {
+        canSpareConnection = false;
+
+        assertThat(pauses(32, 1_000)).containsOnly(0L);
+    }
+
+    @Test
     void singleCallerNeverPauses() {
         assertThat(pauses(1, 10_000)).containsOnly(0L);
     }
 
     @Test
-    void callersThatCommitRarelyNeverPause() {
-        assertThat(pauses(32, 40)).containsOnly(0L);
+    void upTo200CommitsASecondNeverPause() {
+        assertThat(pauses(32, 200)).containsOnly(0L);
     }
 
     @Test
