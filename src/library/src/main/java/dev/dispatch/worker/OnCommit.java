@@ -21,7 +21,7 @@ package dev.dispatch.worker;
  * commit, the worker lives only in memory.
  *
  * <p>If a flood of commits overloads the processors, a thread may pause for up to 100 ms after its commit. It does so
- * only beyond 200 commits a second, and only while half of a HikariCP pool is free.
+ * only beyond 20 commits in 100 ms, and only while half of a HikariCP pool is free.
  *
  * <p>A change belongs to the innermost transaction on the database of the store, and rolls back with a savepoint. That
  * also holds in a JPA callback such as {@code @PostPersist}. In a {@code @TransactionalEventListener} after the commit,

@@ -28,7 +28,7 @@ record Enlistments<S>(WorkerEncoder<S> encoder, KindConnection<S> rosters, Insta
 
     /**
      * How many chunks may stay encoded after their check, besides the first of each batch. The others are encoded
-     * again. It is static, like the heap of which it takes 3 %.
+     * again. These chunks take at most 3 % of the JVM's heap.
      */
     static final Semaphore KEPT_CHUNKS =
             new Semaphore((int) Math.min(100, Runtime.getRuntime().maxMemory() / 32 / CHUNK_BYTES));

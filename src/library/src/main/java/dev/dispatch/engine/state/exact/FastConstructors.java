@@ -16,7 +16,8 @@ import tools.jackson.databind.introspect.AnnotatedConstructor;
  * Calls the constructor of a record, or any other with arguments, by a prepared method handle. Jackson adapts its
  * handle for each call, which takes a quarter of the time to read a small state.
  *
- * <p>It must be registered before all modules, so that Jackson asks it last. Kotlin's module refuses its instantiators.
+ * <p>It must be registered before all modules, so that Jackson asks it last. Kotlin's module refuses custom
+ * instantiators.
  */
 final class FastConstructors extends ValueInstantiators.Base {
 

@@ -18,7 +18,7 @@ final class Backpressure {
     private static final int PAUSE_PER_STARVATION = 8;
     private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The first commits of each window never pause, which makes 200 a second. */
+    /** This many commits of each window never pause. */
     private static final int FREE_COMMITS = 20;
 
     private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
