@@ -46,7 +46,7 @@ final class Lane implements PartitionSpecificRunnable {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private static final Logger log = LoggerFactory.getLogger(Lane.class);
 
-    final Starvation starvation = new Starvation();
+    final Starvation starvation = new Starvation(Lane::cpuNanos, System::nanoTime);
 
     private final Node node;
     private final int index;
@@ -126,7 +126,6 @@ final class Lane implements PartitionSpecificRunnable {
             long average = lagNanos;
             long lag = System.nanoTime() - scheduledAt;
             lagNanos = average + (lag - average) / AVERAGED_RUNS;
-            starvation.record(lag, THREADS.isCurrentThreadCpuTimeSupported() ? THREADS.getCurrentThreadCpuTime() : -1);
             wasEmptied = queued.isEmpty();
             isScheduled.set(false);
             try {
@@ -134,7 +133,13 @@ final class Lane implements PartitionSpecificRunnable {
             } finally {
                 out.flush();
             }
+            // Reading the processor time can preempt this thread, so the answers go out first
+            starvation.record(lag);
         }
+    }
+
+    private static long cpuNanos() {
+        return THREADS.isCurrentThreadCpuTimeSupported() ? THREADS.getCurrentThreadCpuTime() : -1;
     }
 
     /** How long it has recently taken from the request of a run to its end, as a moving average. */

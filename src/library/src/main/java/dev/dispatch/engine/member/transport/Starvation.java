@@ -1,10 +1,14 @@
 package dev.dispatch.engine.member.transport;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Measures how long the runs of a {@link Lane} wait for a processor. The time that its thread spends on other work does
  * not count. Only that thread records, and any thread may ask.
+ *
+ * <p>Reading the processor time is a system call, at which a busy machine often preempts the thread. So the lane reads
+ * that time only for 2 s after each call of {@link #nanos}.
  */
 final class Starvation {
 
@@ -14,25 +18,38 @@ final class Starvation {
     private static final long MAX_SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(24);
 
     private static final int AVERAGED_RUNS = 8;
+    private static final long MEASURING_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long UNKNOWN = -1;
 
-    private long cpuNanosAtLastRun;
+    private final LongSupplier cpuNanos;
+    private final LongSupplier nanoTime;
+    private long cpuNanosAtLastRun = UNKNOWN;
+    private volatile long measuresUntil;
     private volatile long nanos;
 
-    /**
-     * Notes the end of a run.
-     *
-     * @param lagNanos the time since the run was requested
-     * @param cpuNanos the processor time of the thread since its start; negative if the JVM does not measure it
-     */
-    void record(long lagNanos, long cpuNanos) {
-        long waited = cpuNanos < 0 ? 0 : lagNanos - (cpuNanos - cpuNanosAtLastRun);
-        long average = nanos;
-        nanos = average + (Math.clamp(waited, 0, MAX_SAMPLE_NANOS) - average) / AVERAGED_RUNS;
-        cpuNanosAtLastRun = cpuNanos;
+    /** {@code cpuNanos} is the processor time of the calling thread, or -1 if the JVM does not measure it. */
+    Starvation(LongSupplier cpuNanos, LongSupplier nanoTime) {
+        this.cpuNanos = cpuNanos;
+        this.nanoTime = nanoTime;
+        this.measuresUntil = nanoTime.getAsLong();
     }
 
-    /** The moving average. */
+    /** Notes the end of a run, with the time since it was requested. */
+    void record(long lagNanos) {
+        long cpu = nanoTime.getAsLong() - measuresUntil < 0 ? cpuNanos.getAsLong() : UNKNOWN;
+        if (cpu == UNKNOWN || cpuNanosAtLastRun == UNKNOWN) {
+            nanos = 0;
+        } else {
+            long waited = Math.clamp(lagNanos - (cpu - cpuNanosAtLastRun), 0, MAX_SAMPLE_NANOS);
+            long average = nanos;
+            nanos = average + (waited - average) / AVERAGED_RUNS;
+        }
+        cpuNanosAtLastRun = cpu;
+    }
+
+    /** Returns the moving average, and keeps the measurement going. A run that was not measured resets it to 0. */
     long nanos() {
+        measuresUntil = nanoTime.getAsLong() + MEASURING_NANOS;
         return nanos;
     }
 }

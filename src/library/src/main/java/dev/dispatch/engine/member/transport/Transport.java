@@ -144,7 +144,10 @@ public final class Transport {
         return lane(0).lagNanos();
     }
 
-    /** The part of the {@linkplain #lagNanos lag} in which that thread has waited for a processor. */
+    /**
+     * The part of the {@linkplain #lagNanos lag} in which that thread has waited for a processor. It is measured only
+     * while somebody keeps asking.
+     */
     public long starvationNanos() {
         return lane(0).starvation.nanos();
     }

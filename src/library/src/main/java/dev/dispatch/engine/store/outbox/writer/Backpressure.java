@@ -40,8 +40,11 @@ final class Backpressure {
 
     /** Notes a commit of the thread with this id, and returns its pause in nanoseconds. */
     long afterCommit(long thread) {
+        if (!isFlood(thread)) {
+            return 0; // first, because asking for the starvation makes the partition thread measure it
+        }
         long excess = starvationNanos.getAsLong() - TOLERATED_NANOS;
-        return excess > 0 && isFlood(thread) && canSpareConnection.getAsBoolean()
+        return excess > 0 && canSpareConnection.getAsBoolean()
                 ? Math.min(MAX_PAUSE_NANOS, PAUSE_PER_STARVATION * excess)
                 : 0;
     }

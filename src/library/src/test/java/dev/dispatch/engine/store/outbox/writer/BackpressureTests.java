@@ -3,8 +3,11 @@ package dev.dispatch.engine.store.outbox.writer;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verifyNoInteractions;
 
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +43,15 @@ class BackpressureTests {
     @Test
     void upTo200CommitsASecondNeverPause() {
         assertThat(pauses(32, 200)).containsOnly(0L);
+    }
+
+    @Test
+    void starvationIsNotMeasuredWithoutAFlood() {
+        LongSupplier starvation = mock();
+
+        new Backpressure(starvation, () -> true, () -> now).afterCommit(1);
+
+        verifyNoInteractions(starvation);
     }
 
     @Test
