@@ -63,7 +63,7 @@ import org.springframework.util.ErrorHandler;
  *       waits. The next step {@linkplain #save saves} all such rosters in one transaction, and then acknowledges the
  *       commands.
  *   <li><b>Review.</b> About once a second, and after each change of the cluster, a step first {@linkplain #review
- *       reviews} all rosters of this instance. It unloads stale rosters, saves the changes that nobody waits for, and
+ *       reviews} the rosters of this instance. It unloads stale rosters, saves the changes that nobody waits for, and
  *       loads missing rosters. A cold start and a failover are such reviews.
  *   <li><b>Relay.</b> A step {@linkplain #relayIfDue applies} the rows that transactions have left in the outbox.
  *   <li><b>Stop.</b> In a graceful shutdown, the steps only work on the {@linkplain #continueLastSave last save}.
@@ -365,10 +365,7 @@ public final class CommitLoop implements Committer {
         boolean isRequested = isReviewRequested.getAndSet(false);
         boolean isReview = isRequested || nextReview.isDue();
         if (isReview) {
-            if (isRequested || nextComparison.isDue()) {
-                owned.clearCaches();
-            }
-            review(permit);
+            review(permit, isRequested);
         }
         saveWaiting(permit);
         relayIfDue(isReview, permit);
@@ -395,8 +392,7 @@ public final class CommitLoop implements Committer {
 
     /** Empty during a load, because a cleanup would pass the missing rosters by. */
     private Set<RosterId> loadedUnlessLoading() {
-        Set<RosterId> loaded = owned.loaded();
-        return loaded.containsAll(owned.ids()) || heapShortage() != null ? loaded : Set.of();
+        return owned.areAllLoaded() || heapShortage() != null ? owned.loaded() : Set.of();
     }
 
     /**
@@ -406,8 +402,7 @@ public final class CommitLoop implements Committer {
     private long standBy(boolean mayStop) {
         nextReview.shortenTo(0); // the first step with a permit begins with a review
         if (isMaintenanceDue()) {
-            owned.clearCaches();
-            owned.refresh();
+            owned.refreshAll(permit().epoch());
             if (mayStop && status.unsaved() == 0) {
                 return DONE;
             }
@@ -606,16 +601,17 @@ public final class CommitLoop implements Committer {
         wakeUp();
     }
 
-    private void review(Permit permit) {
+    private void review(Permit permit, boolean isRequested) {
         long start = nanoTime.getAsLong();
         nextReview.restart(REVIEW_MILLIS);
-        Answers<RosterId, Summary> answers = owned.refresh();
+        boolean isComparisonDue = nextComparison.isDue();
+        Answers<RosterId, Summary> answers =
+                isRequested || isComparisonDue ? owned.refreshAll(permit.epoch()) : owned.refresh(permit.epoch());
         Map<RosterId, Summary> summaries = answers.given();
-        owned.retainConfirmedMarks(summaries);
         if (isMaintenanceDue()) {
             repairLostRows();
         }
-        compareIfDue(summaries, permit.epoch());
+        compareIfDue(summaries, permit.epoch(), isComparisonDue);
 
         // Rosters defer the results of frequent turns, so that those do not flood the database. Save them now, if the
         // rate allows it
@@ -624,7 +620,7 @@ public final class CommitLoop implements Committer {
 
         // A roster is missing after a cold start, after the loss of all its replicas, and if it was unloaded as stale
         loader.load(answers.absent(), () -> continuesLoad(permit), filled -> install(filled, permit));
-        if (owned.loaded().containsAll(owned.ids())) {
+        if (owned.areAllLoaded()) {
             loadedAsOf = start;
             loader.complete(!owned.ids().isEmpty());
         } else if (heapShortage() == null) {
@@ -649,14 +645,18 @@ public final class CommitLoop implements Committer {
      * may have missed a change. So a roster takes no turns and no commands until it was compared in the new epoch. Most
      * rosters pass, and keep the results that were not saved yet.
      *
+     * @param isComparisonDue whether {@link #nextComparison} was due before the rosters gave these summaries
      * @return whether the store has gone back in time, as after a restore. The next save of the affected rosters is a
      *     full one then
      */
-    private boolean compareIfDue(Map<RosterId, Summary> summaries, long epoch) {
+    private boolean compareIfDue(Map<RosterId, Summary> summaries, long epoch, boolean isComparisonDue) {
         boolean isDue =
-                nextComparison.isDue() || summaries.values().stream().anyMatch(summary -> summary.comparedIn() < epoch);
+                isComparisonDue || summaries.values().stream().anyMatch(summary -> summary.comparedIn() < epoch);
         if (!isDue || summaries.isEmpty()) {
             return false;
+        }
+        if (isComparisonDue) {
+            nextComparison.restart(COMPARISON_MILLIS);
         }
         Map<RosterId, Integer> answers = compare(summaries, epoch);
         boolean wentBack = answers.containsValue(Comparison.WENT_BACK.ordinal());
@@ -692,7 +692,9 @@ public final class CommitLoop implements Committer {
         owned.forgetMarks(commands.keySet());
         Map<RosterId, Integer> answers =
                 requests.submit(commands.keySet(), id -> Objects.requireNonNull(commands.get(id)));
-        nextComparison.restart(answers.size() == commands.size() ? COMPARISON_MILLIS : 0);
+        if (answers.size() < commands.size()) {
+            nextComparison.shortenTo(0);
+        }
         return answers;
     }
 
@@ -808,8 +810,7 @@ public final class CommitLoop implements Committer {
      * and this instance may have changed them after the owner's last save.
      */
     private boolean continueLastSave(Permit permit) {
-        owned.clearCaches();
-        Map<RosterId, Summary> summaries = owned.refresh().given();
+        Map<RosterId, Summary> summaries = owned.refreshAll(permit.epoch()).given();
         if (repairLostRows()) {
             hasLastSaveBegun = false;
         }
@@ -820,7 +821,7 @@ public final class CommitLoop implements Committer {
             beginLastSave(summaries, permit);
         }
         Map<RosterId, Summary> unsaved = findBelowTarget();
-        boolean wentBack = compareIfDue(unsaved, permit.epoch());
+        boolean wentBack = compareIfDue(unsaved, permit.epoch(), nextComparison.isDue());
         if (wentBack) {
             hasLastSaveBegun = false;
         }
@@ -830,7 +831,7 @@ public final class CommitLoop implements Committer {
     }
 
     private void beginLastSave(Map<RosterId, Summary> summaries, Permit permit) {
-        compareIfDue(summaries, permit.epoch());
+        compareIfDue(summaries, permit.epoch(), nextComparison.isDue());
         retryRejected(permit);
         requests.forgetLate(new SaveCommand.QueueDeferredChanges()); // an old answer would give too low a target
         lastSaveTargets.clear();

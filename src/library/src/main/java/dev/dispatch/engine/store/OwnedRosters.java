@@ -74,31 +74,39 @@ final class OwnedRosters {
 
     /**
      * Asks the rosters that may have changed for their summaries, and reports the unsaved changes to the
-     * {@link StoreStatus}. Returns the summaries of idle rosters, and the answers that came in time.
+     * {@link StoreStatus}. An idle roster is not asked, unless it has yet to be compared in this epoch. Returns the
+     * answers that came in time.
      */
-    Answers<RosterId, Summary> refresh() {
+    Answers<RosterId, Summary> refresh(long epoch) {
         updateOwn();
-        Map<RosterId, Summary> given = new HashMap<>();
         Map<RosterId, SaveCommand.Summarize> questions = new LinkedHashMap<>();
         caches.forEach((id, cache) -> {
             Summary idle = cache.get();
-            if (idle != null) {
-                given.put(id, idle);
-            } else {
+            // A cache that differs from the latest summary was filled by a late answer
+            if (idle == null || idle.comparedIn() < epoch || !Objects.equals(idle, summaries.get(id))) {
                 questions.put(id, new SaveCommand.Summarize(cache));
             }
         });
         Answers<RosterId, Summary> answers = requests.ask(
                 questions.keySet(), id -> new RosterRequests.Request<>(id, Objects.requireNonNull(questions.get(id))));
-        given.putAll(answers.given());
-        rosters.announceLoad(answers.given().keySet().stream()
-                .filter(id -> Objects.requireNonNull(given.get(id)).isLoaded() && !loaded.contains(id))
-                .toList());
-        summaries.putAll(given);
+        summaries.putAll(answers.given());
         answers.absent().forEach(summaries::remove);
-        loaded = select(Summary::isLoaded);
-        status.report(summaries, nanoTime.getAsLong());
-        return new Answers<>(given, answers.absent());
+        updateLoaded(questions.keySet());
+        forgetUnconfirmedMarks(questions.keySet(), answers.given());
+        Map<RosterId, Summary> active = new HashMap<>();
+        questions.keySet().forEach(id -> active.computeIfAbsent(id, summaries::get));
+        status.report(active, nanoTime.getAsLong());
+        return answers;
+    }
+
+    private void updateLoaded(Set<RosterId> asked) {
+        List<RosterId> changed = asked.stream()
+                .filter(id -> loaded.contains(id) != matches(id, Summary::isLoaded))
+                .toList();
+        if (!changed.isEmpty()) {
+            loaded = select(Summary::isLoaded);
+            rosters.announceLoad(changed.stream().filter(loaded::contains).toList());
+        }
     }
 
     private void updateOwn() {
@@ -109,15 +117,26 @@ final class OwnedRosters {
             caches = new LinkedHashMap<>();
             own.stream().sorted().forEach(id -> caches.put(id, former.getOrDefault(id, new AtomicReference<>())));
             summaries.keySet().retainAll(own);
+            marks.keySet().retainAll(own);
+            loaded = loaded.stream().filter(own::contains).collect(Collectors.toCollection(LinkedHashSet::new));
         }
         refreshedAt = nanoTime.getAsLong();
     }
 
     /**
-     * Makes the next refresh ask all rosters. A roster does not clear its cache when Hazelcast replaces it by a copy.
+     * Refreshes the summaries of all rosters, including the idle ones. A roster does not clear its cache when Hazelcast
+     * replaces it by a copy.
      */
-    void clearCaches() {
-        caches.values().forEach(cache -> cache.set(null));
+    Answers<RosterId, Summary> refreshAll(long epoch) {
+        caches.keySet().forEach(this::clearCache);
+        return refresh(epoch);
+    }
+
+    private void clearCache(RosterId id) {
+        AtomicReference<@Nullable Summary> cache = caches.get(id);
+        if (cache != null) {
+            cache.set(null);
+        }
     }
 
     Set<RosterId> ids() {
@@ -128,14 +147,21 @@ final class OwnedRosters {
         return loaded;
     }
 
+    boolean areAllLoaded() {
+        return loaded.size() == caches.size();
+    }
+
     Set<RosterId> withRejectedWorkers() {
         return select(summary -> summary.rejected() > 0);
     }
 
     private Set<RosterId> select(Predicate<Summary> condition) {
-        return ids().stream()
-                .filter(id -> summaries.containsKey(id) && condition.test(summaries.get(id)))
-                .collect(Collectors.toCollection(LinkedHashSet::new));
+        return ids().stream().filter(id -> matches(id, condition)).collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    private boolean matches(RosterId id, Predicate<Summary> condition) {
+        Summary summary = summaries.get(id);
+        return summary != null && condition.test(summary);
     }
 
     boolean wasOwnedRecently(RosterId id) {
@@ -168,6 +194,7 @@ final class OwnedRosters {
         // A request for summaries could get a late answer to the same request of the review
         marks.putAll(requests.submit(
                 unknown, id -> new WorkerCommand.IfCompared<>(permit.since(), new WorkerCommand.FindStoredMark())));
+        unknown.forEach(this::clearCache); // a late answer may be outdated, so the next review must confirm it
         Map<RosterId, Mark> found = new HashMap<>();
         wanted.forEach(id -> found.computeIfAbsent(id, marks::get));
         return found;
@@ -177,12 +204,14 @@ final class OwnedRosters {
         inDoubt.forEach(marks::remove);
     }
 
-    /** Keeps only the marks that these summaries confirm, because another instance may have saved a roster. */
-    void retainConfirmedMarks(Map<RosterId, Summary> latest) {
-        marks.entrySet().removeIf(each -> {
-            Summary summary = latest.get(each.getKey());
-            return summary == null || !summary.stored().equals(each.getValue());
-        });
+    /** Keeps only the marks that the answers confirm, because another instance may have saved a roster. */
+    private void forgetUnconfirmedMarks(Set<RosterId> asked, Map<RosterId, Summary> answers) {
+        for (RosterId id : asked) {
+            Summary summary = answers.get(id);
+            if (summary == null || !summary.stored().equals(marks.get(id))) {
+                marks.remove(id);
+            }
+        }
     }
 
     private void forgetMarksOfOtherPermit(Permit permit) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.atLeastOnce;
 import static org.mockito.Mockito.clearInvocations;
 import static org.mockito.Mockito.inOrder;
 import static org.mockito.Mockito.mock;
@@ -15,6 +16,7 @@ import static org.mockito.Mockito.when;
 import dev.dispatch.engine.cluster.FakeCluster;
 import dev.dispatch.engine.cluster.protocol.RosterQuery;
 import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.instances.Permit;
 import dev.dispatch.engine.metrics.Meters;
 import dev.dispatch.engine.model.roster.RosterId;
@@ -100,6 +102,41 @@ class CommitLoopTests {
 
         assertThat(cluster.roster().size()).isOne();
         verify(cluster.rosters).announceLoad();
+    }
+
+    @Test
+    void idleRosterIsComparedInANewEpochAtOnce() {
+        review();
+        review();
+        cluster.permit = Permit.granted(2, 2);
+
+        review();
+
+        assertThat(cluster.roster().summary().comparedIn()).isEqualTo(2);
+    }
+
+    @Test
+    void lateMarkOfAnIdleRosterIsDroppedByTheNextReview() {
+        cluster.delayAnswersTo(SaveCommand.Summarize.class);
+        loop.requestReview();
+        loop.step(false); // drops the mark
+        cluster.deliverAnswers();
+        cluster.delayAnswersTo(WorkerCommand.IfCompared.class);
+        assertThat(marksForWakeUpCall()).isEmpty();
+        cluster.deliverAnswers();
+        enlist("Ada");
+        RosterCheckpoint saved = Objects.requireNonNull(cluster.roster().checkpoint());
+        rows.commit(0, Map.of(ROSTER, saved), 0);
+        cluster.roster().compare(saved.from(), saved.to(), 0);
+        for (int reviews = 0; reviews < 3; reviews++) {
+            loop.requestReview();
+            loop.step(false);
+        }
+        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, saved.from());
+
+        review();
+
+        assertThat(marksForWakeUpCall()).containsEntry(ROSTER, saved.to());
     }
 
     @Test
@@ -407,7 +444,7 @@ class CommitLoopTests {
         loop.requestRelay(List.of(new WorkerId(ROSTER, "Ada")));
         loop.step(false);
         ArgumentCaptor<Map<RosterId, Mark>> marks = ArgumentCaptor.captor();
-        verify(relay).applyWorkers(any(), marks.capture(), any());
+        verify(relay, atLeastOnce()).applyWorkers(any(), marks.capture(), any());
         return marks.getValue();
     }
 
