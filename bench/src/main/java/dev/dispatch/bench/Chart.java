@@ -70,7 +70,7 @@ record Chart(String scenario, String group, String label, List<Column> columns) 
 
     private String bars(Map<String, String> row, List<Map<String, String>> all, int y) {
         String warning = cell(row, "note").equals(WarmUp.NO_REST) ? ", not warm" : "";
-        StringBuilder line = new StringBuilder(text("label", MARGIN, y, cell(row, label) + warning));
+        StringBuilder line = new StringBuilder(text("label", MARGIN, y, name(row, all) + warning));
         String style = Peer.named(row.getOrDefault("system", "dispatch")).isDispatch() ? "own" : "peer";
         for (Column column : columns) {
             double max =
@@ -86,6 +86,15 @@ record Chart(String scenario, String group, String label, List<Column> columns) 
             line.append(text("label", left(column) + (int) length + 5, y, cell(row, column.title())));
         }
         return line.toString();
+    }
+
+    /** Adds the build if another row would have the same name in the same group. */
+    private String name(Map<String, String> row, List<Map<String, String>> all) {
+        long namesakes = all.stream()
+                .filter(each -> cell(each, group).equals(cell(row, group)))
+                .filter(each -> cell(each, label).equals(cell(row, label)))
+                .count();
+        return namesakes > 1 ? cell(row, label) + " " + cell(row, "build") : cell(row, label);
     }
 
     private int columnWidth() {

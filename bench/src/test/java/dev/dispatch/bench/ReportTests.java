@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ReportTests {
@@ -54,6 +55,23 @@ class ReportTests {
                         "width=\"0.0\"");
         assertThat(new Chart("other", "heroes", "contestant", columns).draw(report))
                 .isEmpty();
+    }
+
+    @Test
+    void chartTellsTwoBuildsOfASystemApart() {
+        List<Column> columns = List.of(new Column("cores", "cores", 2));
+        List<Row> rows = Stream.of("new", "old")
+                .map(build -> Row.ofRuns(
+                        labels("heroes", "1m", "contestant", "dispatch", "build", build),
+                        List.of(new Measurements().with("cores", 1.0))))
+                .toList();
+        String report =
+                MarkdownReport.of(Map.of(), List.of(new ReportSection("steady", "Text.", columns, rows, List.of())));
+
+        assertThat(new Chart("steady", "heroes", "contestant", columns)
+                        .draw(report)
+                        .orElseThrow())
+                .containsSubsequence(">dispatch new<", ">dispatch old<");
     }
 
     @Test
