@@ -148,10 +148,12 @@ class StreamRecipeTests {
 
     /** A browser that reads the prices of one auction. */
     private final class Viewer {
+        private final String lot;
         private final Socket socket;
         private final BufferedReader lines;
 
         Viewer(int port, String lot) throws IOException {
+            this.lot = lot;
             socket = new Socket(InetAddress.getLoopbackAddress(), port);
             socket.setSoTimeout((int) PatientWaits.LIMIT.toMillis());
             lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
@@ -193,10 +195,17 @@ class StreamRecipeTests {
         return pattern.matcher(text).results().map(match -> match.group(1)).toArray(String[]::new);
     }
 
+    /**
+     * Ends all streams. The server notices that a viewer has left only when it writes. A stream that outlives the
+     * server would make the timer of the route throw, and Awaitility would blame a later test for the exception.
+     */
     @AfterEach
     void leave() throws IOException {
         for (Viewer viewer : viewers) {
             viewer.socket.close();
+        }
+        for (Viewer viewer : viewers) {
+            await().until(() -> raise(viewer.lot) > 0 && !WatchInternals.isWatched(auctions, viewer.lot));
         }
         viewers.clear();
     }
