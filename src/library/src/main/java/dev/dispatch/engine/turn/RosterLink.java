@@ -332,6 +332,12 @@ final class RosterLink {
         return attempts.size() + requestedTurns();
     }
 
+    /** Like {@link #turnCount}, but a request that has timed out counts only up to the roster's present share. */
+    int usedCapacity(int share) {
+        // The capacity shrinks when turns become slower. The old requests to a few moving rosters could take all of it
+        return overdue == null ? turnCount() : attempts.size() + Math.min(requestedTurns(), share);
+    }
+
     /** How many turns the exchange in flight may bring. */
     int requestedTurns() {
         Exchange.Request request = awaitedRequest();

@@ -193,6 +193,14 @@ final class RosterLinks {
         return byKey.values().stream().mapToInt(RosterLink::requestedTurns).sum();
     }
 
+    int usedCapacity(int share) {
+        int used = 0;
+        for (RosterLink link : byKey.values()) {
+            used += link.usedCapacity(share);
+        }
+        return used;
+    }
+
     int turnCount() {
         int count = 0;
         for (RosterLink link : byKey.values()) {

@@ -309,7 +309,7 @@ final class TurnExecutor {
 
     /** How many more turns the threads and their queue can take, whatever the rate allows. */
     private int room() {
-        return Math.max(0, pools.limit() + queueCapacity() - links.turnCount());
+        return Math.max(0, pools.limit() + queueCapacity() - links.usedCapacity(share()));
     }
 
     /** How many turns may wait for a thread. With a rate, none may, because the queue could become a burst. */

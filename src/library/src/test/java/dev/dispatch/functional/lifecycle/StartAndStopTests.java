@@ -40,6 +40,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -79,6 +81,9 @@ class StartAndStopTests {
 
     private static final Semaphore REPORTS = new Semaphore(0);
 
+    /** The turns of jobs take some time while this is true. */
+    private static final AtomicBoolean ARE_JOBS_SLOW = new AtomicBoolean();
+
     @Import(EngineInternals.EngineOnly.class)
     @ImportAutoConfiguration({ApplicationAvailabilityAutoConfiguration.class, JacksonAutoConfiguration.class})
     static class Application {
@@ -89,6 +94,9 @@ class StartAndStopTests {
             return new Worker<>() {
                 @Override
                 public String turn(String state, Turn turn) {
+                    if (ARE_JOBS_SLOW.get()) {
+                        LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+                    }
                     TURNS.add(instance);
                     return state;
                 }
@@ -231,7 +239,8 @@ class StartAndStopTests {
     @ExtendWith(OutputCaptureExtension.class)
     void stoppingInstanceTakesTurnsWhileItsWorkersMoveAway(CapturedOutput log) {
         String withoutBackups = "--dispatch.cluster.backups=0";
-        ConfigurableApplicationContext old = start(PATIENT, OFTEN, withoutBackups, "--instance=old");
+        ConfigurableApplicationContext old =
+                start(PATIENT, OFTEN, withoutBackups, "--instance=old", "--dispatch.workers.jobs.limit=16");
         HazelcastInstance heir =
                 member(start(OFTEN, withoutBackups, "--instance=new", "--logging.level.dev.dispatch.worker=info"));
         await().untilAsserted(() -> assertThat(EngineInternals.instances(old).all())
@@ -239,6 +248,7 @@ class StartAndStopTests {
                 .containsExactly(Instance.State.ACTIVE, Instance.State.ACTIVE));
         await().until(heir.getPartitionService()::isClusterSafe);
         jobs(old).enlist(many(200, ""));
+        await().until(() -> TURNS.size() > 600); // so the instance has learned that these turns are quick
 
         Semaphore moves = new Semaphore(0);
         ((InternalPartitionServiceImpl) Accessors.getPartitionService(heir))
@@ -255,7 +265,12 @@ class StartAndStopTests {
             TURNS.clear();
 
             await().until(() -> TURNS.stream().filter("old"::equals).count() > 200);
+
+            // The unanswered requests to the moving rosters now exceed the capacity of the instance
+            ARE_JOBS_SLOW.set(true);
+            await().until(() -> TURNS.stream().filter("old"::equals).count() > 600);
         } finally {
+            ARE_JOBS_SLOW.set(false);
             moves.release(1_000);
         }
         stop.join();
