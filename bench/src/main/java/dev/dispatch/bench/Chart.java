@@ -88,13 +88,13 @@ record Chart(String scenario, String group, String label, List<Column> columns) 
         return line.toString();
     }
 
-    /** Adds the build if another row would have the same name in the same group. */
+    /** Returns the label, plus the build if the group has duplicate labels. */
     private String name(Map<String, String> row, List<Map<String, String>> all) {
-        long namesakes = all.stream()
+        long matches = all.stream()
                 .filter(each -> cell(each, group).equals(cell(row, group)))
                 .filter(each -> cell(each, label).equals(cell(row, label)))
                 .count();
-        return namesakes > 1 ? cell(row, label) + " " + cell(row, "build") : cell(row, label);
+        return matches > 1 ? cell(row, label) + " " + cell(row, "build") : cell(row, label);
     }
 
     private int columnWidth() {

@@ -332,9 +332,9 @@ final class RosterLink {
         return attempts.size() + requestedTurns();
     }
 
-    /** Like {@link #turnCount}, but a request that has timed out counts only up to the roster's present share. */
+    /** Counts the open attempts and the requested turns. A request that has timed out counts as one share at most. */
     int usedCapacity(int share) {
-        // The capacity shrinks when turns become slower. The old requests to a few moving rosters could take all of it
+        // Slower turns shrink the capacity, so old requests to a few moving rosters could otherwise block all others
         return overdue == null ? turnCount() : attempts.size() + Math.min(requestedTurns(), share);
     }
 

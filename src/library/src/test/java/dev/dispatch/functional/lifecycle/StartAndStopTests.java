@@ -81,7 +81,7 @@ class StartAndStopTests {
 
     private static final Semaphore REPORTS = new Semaphore(0);
 
-    /** The turns of jobs take some time while this is true. */
+    /** While this is true, each turn of a job takes 20 ms. */
     private static final AtomicBoolean ARE_JOBS_SLOW = new AtomicBoolean();
 
     @Import(EngineInternals.EngineOnly.class)
@@ -248,7 +248,7 @@ class StartAndStopTests {
                 .containsExactly(Instance.State.ACTIVE, Instance.State.ACTIVE));
         await().until(heir.getPartitionService()::isClusterSafe);
         jobs(old).enlist(many(200, ""));
-        await().until(() -> TURNS.size() > 600); // so the instance has learned that these turns are quick
+        await().until(() -> TURNS.size() > 600); // lets the instance learn that these turns are quick
 
         Semaphore moves = new Semaphore(0);
         ((InternalPartitionServiceImpl) Accessors.getPartitionService(heir))
@@ -266,7 +266,7 @@ class StartAndStopTests {
 
             await().until(() -> TURNS.stream().filter("old"::equals).count() > 200);
 
-            // The unanswered requests to the moving rosters now exceed the capacity of the instance
+            // Slow turns shrink the capacity below what the unanswered requests have reserved
             ARE_JOBS_SLOW.set(true);
             await().until(() -> TURNS.stream().filter("old"::equals).count() > 600);
         } finally {

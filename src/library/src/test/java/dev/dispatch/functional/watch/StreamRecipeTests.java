@@ -196,8 +196,8 @@ class StreamRecipeTests {
     }
 
     /**
-     * Ends all streams. The server notices that a viewer has left only when it writes. A stream that outlives the
-     * server would make the timer of the route throw, and Awaitility would blame a later test for the exception.
+     * Ends all streams. The server notices that a viewer has left only when it writes. If a stream outlives the server,
+     * the route's timer throws. Awaitility then fails a later test.
      */
     @AfterEach
     void leave() throws IOException {
