@@ -54,6 +54,15 @@ public interface OnCommit<S> {
     /** Makes a turn due, unless there is no such worker or it is paused. */
     void run(String name);
 
+    /**
+     * Pauses a worker, if there is one of this name. Directly after {@link #enlist} or {@link #put} in the same commit,
+     * it takes effect before the worker's next turn.
+     */
+    void pause(String name);
+
+    /** Ends the pause of a worker, if there is one of this name; see {@link Workers#resume}. */
+    void resume(String name);
+
     /** Removes a worker, if there is one of this name. */
     void terminate(String name);
 

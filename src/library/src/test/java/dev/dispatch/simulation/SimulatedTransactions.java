@@ -135,7 +135,7 @@ final class SimulatedTransactions {
                 switch (row.operation()) {
                     case ENLIST -> before == ABSENT ? stamp : before;
                     case PUT -> stamp;
-                    case RUN, SEND -> before;
+                    case RUN, SEND, PAUSE, RESUME -> before;
                     case TERMINATE -> ABSENT;
                 });
     }

@@ -45,6 +45,16 @@ abstract class DeferredChanges<S> implements OnCommit<S> {
     }
 
     @Override
+    public void pause(String name) {
+        submit(row(Operation.PAUSE, name, null, null), () -> workers.pause(name));
+    }
+
+    @Override
+    public void resume(String name) {
+        submit(row(Operation.RESUME, name, null, null), () -> workers.resume(name));
+    }
+
+    @Override
     public void terminate(String name) {
         submit(row(Operation.TERMINATE, name, null, null), () -> workers.terminate(name));
     }

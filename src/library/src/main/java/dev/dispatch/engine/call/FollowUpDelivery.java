@@ -148,8 +148,7 @@ public record FollowUpDelivery(Function<String, @Nullable KindConnection<?>> kin
         if (client == null) {
             return 0;
         }
-        // A full mailbox must not block a terminate, which turns all its messages into dead letters
-        int limit = batch.endsTarget()
+        int limit = batch.ignoresLimit()
                 ? Integer.MAX_VALUE
                 : client.kind().settings().maxMessages();
         try {

@@ -41,7 +41,7 @@ public final class CommandHandler {
         MADE
     }
 
-    /** A command that controls when a worker takes turns. */
+    /** A command that controls when a worker takes turns. An operation of the outbox has the same name. */
     public enum Control {
         /** Makes the next attempt due now, or adds a turn if the worker is running. Skips paused workers. */
         RUN,

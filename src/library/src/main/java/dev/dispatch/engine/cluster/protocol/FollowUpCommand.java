@@ -28,20 +28,20 @@ public interface FollowUpCommand extends RosterCommand<Integer> {
      * The next follow-ups for one target. Only the first can be a put, because a put must read its worker first. Only
      * the last can terminate the target.
      *
-     * @param endsTarget whether one of these follow-ups or a later one terminates the target
+     * @param ignoresLimit whether the messages may exceed {@code max-messages}; see {@link FollowUps#ignoresLimit}
      */
-    record Batch(List<FollowUp> followUps, boolean endsTarget) {
+    record Batch(List<FollowUp> followUps, boolean ignoresLimit) {
 
         private static final int MAX_SIZE = 100;
 
-        private static Batch startOf(List<FollowUp> all, boolean endsTarget) {
+        public static Batch startOf(List<FollowUp> all, boolean ignoresLimit) {
             int size = 1;
             while (size < all.size()
                     && !is(Operation.PUT, all.get(size))
                     && !is(Operation.TERMINATE, all.get(size - 1))) {
                 size++;
             }
-            return new Batch(List.copyOf(all.subList(0, size)), endsTarget);
+            return new Batch(List.copyOf(all.subList(0, size)), ignoresLimit);
         }
 
         private static boolean is(Operation operation, FollowUp followUp) {
@@ -60,7 +60,7 @@ public interface FollowUpCommand extends RosterCommand<Integer> {
             FollowUps queue = mail.followUps();
             return new Batches(
                     queue.firstOfEachTarget(Batch.MAX_SIZE)
-                            .map(first -> Batch.startOf(first, queue.endsTargetOf(first.get(0))))
+                            .map(first -> Batch.startOf(first, queue.ignoresLimit(first.get(0))))
                             .toList(),
                     mail.unchecked().limit(Batch.MAX_SIZE).toList(),
                     mail.awaitingSuccessor().limit(Batch.MAX_SIZE).toList());
@@ -143,7 +143,7 @@ public interface FollowUpCommand extends RosterCommand<Integer> {
                     enlist(roster, followUp);
                 }
                 case ENLIST -> enlist(roster, followUp);
-                case RUN -> roster.commands().control(followUp.id(), target, CommandHandler.Control.RUN, now);
+                case RUN, PAUSE, RESUME -> roster.commands().control(followUp.id(), target, CommandHandler.Control.valueOf(row.operation().name()), now);
                 case TERMINATE -> roster.terminate(followUp.id(), target, now);
             }
             return true;

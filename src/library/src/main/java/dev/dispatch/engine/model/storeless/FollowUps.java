@@ -45,7 +45,9 @@ public final class FollowUps {
 
     private final Map<UUID, FollowUp> byId = new LinkedHashMap<>();
     private final Map<Target, Deque<FollowUp>> byTarget = new LinkedHashMap<>();
-    private final Map<Target, Integer> terminations = new HashMap<>();
+
+    /** How many follow-ups for each target terminate or resume it. */
+    private final Map<Target, Integer> releases = new HashMap<>();
 
     /** Not replicated, so no change of the roster may depend on it. */
     private long reportAt = Long.MIN_VALUE;
@@ -58,7 +60,7 @@ public final class FollowUps {
         if (byId.putIfAbsent(followUp.id(), followUp) == null) {
             byTarget.computeIfAbsent(Target.of(followUp), target -> new ArrayDeque<>(2))
                     .add(followUp);
-            countTermination(followUp, 1);
+            countRelease(followUp, 1);
             reportAt = Long.MIN_VALUE;
         }
     }
@@ -72,14 +74,15 @@ public final class FollowUps {
             if (queue.isEmpty()) {
                 byTarget.remove(Target.of(followUp));
             }
-            countTermination(followUp, -1);
+            countRelease(followUp, -1);
         }
     }
 
-    private void countTermination(FollowUp followUp, int change) {
-        if (followUp.row().operation() == OutboxRow.Operation.TERMINATE) {
-            terminations.merge(Target.of(followUp), change, Integer::sum);
-            terminations.remove(Target.of(followUp), 0);
+    private void countRelease(FollowUp followUp, int change) {
+        OutboxRow.Operation operation = followUp.row().operation();
+        if (operation == OutboxRow.Operation.TERMINATE || operation == OutboxRow.Operation.RESUME) {
+            releases.merge(Target.of(followUp), change, Integer::sum);
+            releases.remove(Target.of(followUp), 0);
         }
     }
 
@@ -99,9 +102,12 @@ public final class FollowUps {
         return queue == null ? List.of() : queue.stream().map(FollowUp::id).toList();
     }
 
-    /** Whether any waiting follow-up terminates the target of this one. */
-    public boolean endsTargetOf(FollowUp followUp) {
-        return terminations.containsKey(Target.of(followUp));
+    /**
+     * Whether any waiting follow-up terminates or resumes the target of this one. A full mailbox must not block those,
+     * because a paused worker makes no room.
+     */
+    public boolean ignoresLimit(FollowUp followUp) {
+        return releases.containsKey(Target.of(followUp));
     }
 
     public Stream<FollowUp> all() {

@@ -47,7 +47,9 @@ public record OutboxRow(
         PUT,
         RUN,
         TERMINATE,
-        SEND;
+        SEND,
+        PAUSE,
+        RESUME;
 
         /** Empty if this version does not know the name. */
         public static Optional<Operation> named(String name) {

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.store.outbox;
 
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import static dev.dispatch.engine.model.roster.ProcessedCommands.NO_ID;
 
 import dev.dispatch.engine.cluster.protocol.RosterCommand;
@@ -123,8 +125,8 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
                 return replacement == null ? enlist(roster, row) : !replacement.isConflict(replacement.run(roster));
             }
             case ENLIST -> enlist(roster, row);
-            case RUN ->
-                roster.commands().control(NO_ID, WorkerSelection.named(List.of(name)), CommandHandler.Control.RUN, now);
+            case RUN, PAUSE, RESUME ->
+                roster.commands().control(NO_ID, WorkerSelection.named(List.of(name)), CommandHandler.Control.valueOf(row.operation()), now);
             case TERMINATE -> roster.terminate(NO_ID, WorkerSelection.named(List.of(name)), now);
         }
         return true;
@@ -143,7 +145,7 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
         PendingRow row = change.row();
         Message message = Objects.requireNonNull(row.message());
         NewWorker initial = row.worker().state().length == 0 ? null : row.worker();
-        int room = change.verdict() == Verdict.READY ? limit : 0;
+        int room = change.verdict() == Verdict.READY ? mailboxLimit(roster, row) : 0;
         if (mail.forward(message, initial, change.key(), room, now)) {
             return true;
         }
@@ -151,5 +153,11 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
             mail.giveUp(message, RosterMail.TERMINATED, change.key(), now);
         }
         return row.isTerminated();
+    }
+
+    /** A paused worker makes no room, so a resume behind its waiting messages would wait for ever. */
+    private int mailboxLimit(WorkerRoster roster, PendingRow row) {
+        WorkerSnapshot worker = row.isResumed() ? roster.find(row.receipt().name()) : null;
+        return worker != null && WorkerEntry.of(worker).paused() ? Integer.MAX_VALUE : limit;
     }
 }

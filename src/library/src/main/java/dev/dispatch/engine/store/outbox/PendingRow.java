@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     ended worker with the same name
  * @param isFollowed whether the outbox has a later row other than SEND for the same worker, also beyond this page
  * @param isTerminated whether one of those later rows is a TERMINATE
+ * @param isResumed whether one of those later rows is a RESUME
  */
 public record PendingRow(
         RosterId roster,
@@ -27,7 +28,8 @@ public record PendingRow(
         @Nullable Message message,
         long enlistAt,
         boolean isFollowed,
-        boolean isTerminated) {
+        boolean isTerminated,
+        boolean isResumed) {
 
     WorkerId workerId() {
         return new WorkerId(roster, receipt.name());
@@ -45,11 +47,11 @@ public record PendingRow(
     /** For a command that needs neither the state nor the message. */
     PendingRow withoutContent() {
         NewWorker name = new NewWorker(receipt.name(), new byte[0], worker.next());
-        return new PendingRow(roster, receipt, operation, name, null, enlistAt, isFollowed, isTerminated);
+        return new PendingRow(roster, receipt, operation, name, null, enlistAt, isFollowed, isTerminated, isResumed);
     }
 
-    /** This row, given the ids of its worker's last row other than SEND, and of its last TERMINATE; 0 for none. */
-    public PendingRow before(long lastHolding, long lastTerminate) {
+    /** This row, given the ids of its worker's last row other than SEND, last TERMINATE and last RESUME; 0 for none. */
+    public PendingRow before(long lastHolding, long lastTerminate, long lastResume) {
         return new PendingRow(
                 roster,
                 receipt,
@@ -58,6 +60,7 @@ public record PendingRow(
                 message,
                 enlistAt,
                 lastHolding > receipt.id(),
-                lastTerminate > receipt.id());
+                lastTerminate > receipt.id(),
+ lastResume > receipt.id());
     }
 }

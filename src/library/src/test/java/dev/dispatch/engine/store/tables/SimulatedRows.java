@@ -188,6 +188,7 @@ public final class SimulatedRows {
                 row.message(),
                 Math.max(row.createdAt(), namesake == null || namesake.isAlive() ? 0 : namesake.enlistedAt() + 1),
                 later.stream().anyMatch(operation -> operation != OutboxRow.Operation.SEND),
-                later.contains(OutboxRow.Operation.TERMINATE));
+                later.contains(OutboxRow.Operation.TERMINATE),
+ later.contains(OutboxRow.Operation.RESUME));
     }
 }

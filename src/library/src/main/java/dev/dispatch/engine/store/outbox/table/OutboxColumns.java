@@ -102,8 +102,7 @@ public final class OutboxColumns {
                 worker,
                 message,
                 enlistAt,
-                false,
-                false);
+false, false, false);
     }
 
     private static Message readMessage(String name, JsonNode json) {

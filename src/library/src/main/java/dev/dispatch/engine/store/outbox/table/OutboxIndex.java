@@ -46,8 +46,9 @@ sealed class OutboxIndex permits BoundedIndex {
             CASE WHEN o.kind IN (:kinds) AND octet_length(o.state) <= %s THEN o.state END AS state \
             FROM dispatch_outbox o WHERE o.name IN (:names) ORDER BY o.name, o.kind, o.id""".formatted(ROW_COLUMNS, SMALL_BYTES);
 
-    static final String SELECT_SUMMARY =
-            "SELECT count(*), max(CASE WHEN operation <> 'SEND' THEN id END), max(CASE WHEN operation = 'TERMINATE' THEN id END)";
+    static final String SELECT_SUMMARY = """
+            SELECT count(*), max(CASE WHEN operation <> 'SEND' THEN id END), \
+            max(CASE WHEN operation = 'TERMINATE' THEN id END), max(CASE WHEN operation = 'RESUME' THEN id END)""";
 
     /** A place in the index, between the rows of two workers. */
     record Position(String name, String kind) implements Comparable<Position> {
@@ -96,26 +97,28 @@ sealed class OutboxIndex permits BoundedIndex {
      *
      * @param holding of the last row other than SEND
      * @param terminate of the last TERMINATE
+     * @param resume of the last RESUME
      */
-    record LastRows(long holding, long terminate) {
+    record LastRows(long holding, long terminate, long resume) {
 
-        static final LastRows NONE = new LastRows(0, 0);
+        static final LastRows NONE = new LastRows(0, 0, 0);
 
         static LastRows of(long id, String operation) {
             return new LastRows(
                     operation.equals(OutboxRow.Operation.SEND.name()) ? 0 : id,
-                    operation.equals(OutboxRow.Operation.TERMINATE.name()) ? id : 0);
+                    operation.equals(OutboxRow.Operation.TERMINATE.name()) ? id : 0,
+ operation.equals(OutboxRow.Operation.RESUME.name()) ? id : 0);
         }
 
         LastRows merge(LastRows other) {
-            return new LastRows(Math.max(holding, other.holding), Math.max(terminate, other.terminate));
+            return new LastRows(Math.max(holding, other.holding), Math.max(terminate, other.terminate), Math.max(resume, other.resume));
         }
     }
 
     record Summary(long rows, LastRows last) {
 
         static Summary of(ResultSet row) throws SQLException {
-            return new Summary(row.getLong(1), new LastRows(row.getLong(2), row.getLong(3)));
+            return new Summary(row.getLong(1), new LastRows(row.getLong(2), row.getLong(3), row.getLong(4)));
         }
     }
 

@@ -74,7 +74,7 @@ final class PageBuilder {
                 .map(row -> {
                     LastRows last =
                             Objects.requireNonNull(chosen.get(row.receipt().id()));
-                    return row.before(last.holding(), last.terminate());
+                    return row.before(last.holding(), last.terminate(), last.resume());
                 })
                 .toList();
         return new OutboxPage(rows, rest);
