@@ -226,9 +226,6 @@ public final class Engine implements AopInfrastructureBean {
             throw new StartRefusedException(
                     "Dispatch cannot start again after a stop of its application context; start a new process. Checkpoint and restore is not supported");
         }
-        if (CurrentTransaction.mayBeReactive(application.getBeanFactory())) {
-            declared.values().forEach(KindClient::expectReactiveTransactions);
-        }
         startup.during(() -> {
             openStore(settings.properties()); // on this thread, because it can create beans of the application
             ShutdownShield.start(() -> {
@@ -401,6 +398,7 @@ public final class Engine implements AopInfrastructureBean {
                         acknowledgments,
                         followUps,
                         gates,
+                        CurrentTransaction.mayBeReactive(application.getBeanFactory()),
                         () -> clusterKinds().values(),
                         survey::forgetFailedCalls),
                 pauses,

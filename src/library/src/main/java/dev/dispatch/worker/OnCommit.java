@@ -5,9 +5,11 @@ package dev.dispatch.worker;
  * name take effect in the order of the calls. {@link Workers#afterTurn} ties the same changes to a turn; the rules for
  * transactions do not apply there.
  *
- * <p>If the transaction is on the database of the store, a change survives any crash, and takes effect some
- * milliseconds after the commit. Otherwise a callback makes it after the commit, and a crash in between loses it. If
- * that change fails, Dispatch only logs the failure. Callbacks of different transactions can overtake each other.
+ * <p>A change survives any crash, and takes effect some milliseconds after the commit. For that, the transaction must
+ * be on the database of the store. In any other one, and with JTA, a method throws an {@link IllegalStateException}.
+ *
+ * <p>Without a store, and in a Spring test, a callback makes the change after the commit instead. If that change fails,
+ * Dispatch only logs the failure. Callbacks of different transactions can overtake each other.
  *
  * <p>Without a transaction, a change is made at once; if earlier ones of its name still wait, it follows them. Dispatch
  * cannot see a reactive transaction. So if the application has a reactive transaction manager, a method throws an
@@ -28,8 +30,11 @@ package dev.dispatch.worker;
  * a change is made as without a transaction. If that listener still holds the write lock of SQLite, a message gets a
  * commit of its own, and arrives shortly afterwards. Other changes of the listener block the store for about 2 s.
  *
- * <p>In a post-commit listener of Hibernate, and in {@code afterCommit()} of a synchronization, a change gets a commit
- * of its own. So a crash between the two commits loses it.
+ * <p>In a post-commit listener of Hibernate, in {@code afterCommit()} of a synchronization, and in a method that joins
+ * the ended transaction, a change gets a commit of its own. So a crash between the two commits loses it.
+ *
+ * <p>Dispatch sees a new transaction inside a listener only if its manager is a bean. Otherwise it refuses nothing in
+ * that transaction.
  *
  * <p>A {@code @TransactionalEventListener} still holds the connection after the commit. On SQLite without JPA, it also
  * holds the write lock, because the driver begins the next transaction at once.
@@ -74,8 +79,9 @@ public interface OnCommit<S> {
      * does not wait until the message is handled.
      *
      * <p>A full mailbox never refuses the message. The message waits for room, and so do later changes of that name,
-     * unless one of them is a {@link #terminate}. A message that is sent at once or by a callback has no place to wait,
-     * so it exceeds {@code max-messages} instead.
+     * unless one of them is a {@link #terminate}. The message exceeds {@code max-messages} instead if a {@link #resume}
+     * waits behind it, because a paused worker makes no room. So does a message that is sent at once or by a callback,
+     * because it has no place to wait.
      *
      * <p>A mailbox can also exceed that limit for a while after a failover or a network split.
      */

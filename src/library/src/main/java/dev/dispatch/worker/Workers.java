@@ -23,10 +23,12 @@ import java.util.stream.Stream;
  * committed the change by then, so it also survives a crash of all. While the store is away, a change is refused,
  * except in a listener after a commit. The setting {@code dispatch.store.acknowledge} chooses other rules.
  *
- * <p>In a writing transaction, {@code enlist}, {@link #put}, {@link #update}, {@link #send}, {@link #run},
- * {@link #terminate}, {@link #terminateAll} and {@link #erase} throw an {@link IllegalStateException}, because their
- * change would stay after a rollback. Use {@link #onCommit} there. They do not throw in a listener after the commit, or
+ * <p>In a writing transaction, each method that changes workers throws an {@link IllegalStateException}, because its
+ * change would stay after a rollback. Use {@link #onCommit} there. It does not throw in a listener after the commit, or
  * in a transactional test of Spring.
+ *
+ * <p>A method that waits for the store also throws that exception if its own thread blocks the store: by the write lock
+ * of SQLite, or by the only connection of a pool. Both refusals change nothing.
  *
  * <p>A method throws an {@link IllegalArgumentException}, and changes nothing, if a new name is invalid, or if a state
  * or message is too large or would not come back equal from JSON.
@@ -136,17 +138,14 @@ public interface Workers<S> {
      * name take effect in the order of the calls. They ignore the transactions of Spring. After the turn has ended, the
      * methods of the result throw an {@link IllegalStateException}.
      *
-     * <p>One turn can make 10,000 changes, with 16 MB in all. Spread a larger fan-out over several turns with
-     * {@link Turn#next}.
+     * <p>One turn can make 10,000 changes, with 16 MB in all. For a larger fan-out, keep in the state how far it has
+     * come, and go on in another turn by {@link Turn#next}.
      *
      * @param turn as Dispatch has passed it to the running method
      */
     OnCommit<S> afterTurn(Turn turn);
 
-    /**
-     * Changes that follow the present transaction of Spring. {@link #pause} and {@link #resume} are not among them, and
-     * take effect at once.
-     */
+    /** Changes that follow the present transaction of Spring. */
     OnCommit<S> onCommit();
 
     /**

@@ -111,6 +111,7 @@ final class SimulatedInstance {
                         acknowledgments,
                         forwarder(),
                         List.of(),
+                        false,
                         List::of,
                         worker -> {}));
         store = world.scenario.hasStore() ? new SimulatedStore(world, this) : null;

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.beans;
 
+import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.worker.GiveUpHandler;
 import dev.dispatch.worker.Worker;
@@ -7,6 +8,7 @@ import dev.dispatch.worker.Workers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,8 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 /**
  * Undoes {@code finish}, {@code next} and {@code afterTurn} of a try that fails inside the proxy of a worker or a job.
  * Advice such as {@code @Retryable} catches that failure, so the engine sees only one attempt, which succeeds. The next
- * try also gets new copies of the state and the message.
+ * try also gets new copies of the state and the message. The transaction of a failed try {@linkplain FailedTurnRollback
+ * rolls back}.
  */
 public final class TurnRollbackInterceptor implements BeanPostProcessor, AopInfrastructureBean {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -65,23 +68,23 @@ public final class TurnRollbackInterceptor implements BeanPostProcessor, AopInfr
     private static void addSavepoints(Advised proxy, String bean, List<String> methods) {
         if (proxy.isFrozen()) {
             log.warn(
-                    "The proxy of {} is frozen; if it retries a turn, finish(), next() and afterTurn() of the failed try still count",
+                    "The proxy of {} is frozen; a turn that throws a checked exception still commits its transaction, and if the proxy retries a turn, finish(), next() and afterTurn() of the failed try still count",
                     bean);
             return;
         }
         // Any advice may fail, as a commit does, and any advice may catch the failure
         for (int position = proxy.getAdvisorCount(); position > 0; position--) {
-            proxy.addAdvisor(position, savepoint(methods));
+            proxy.addAdvisor(position, savepoint(methods, proxy.getAdvisors()[position - 1].getAdvice()));
         }
     }
 
-    private static Advisor savepoint(List<String> methods) {
-        var advisor = new NameMatchMethodPointcutAdvisor((MethodInterceptor) TurnRollbackInterceptor::proceed);
+    private static Advisor savepoint(List<String> methods, Advice outer) {
+        var advisor = new NameMatchMethodPointcutAdvisor((MethodInterceptor) call -> proceed(call, outer));
         advisor.setMappedNames(methods.toArray(String[]::new));
         return advisor;
     }
 
-    private static @Nullable Object proceed(MethodInvocation call) throws Throwable {
+    private static @Nullable Object proceed(MethodInvocation call, Advice outer) throws Throwable {
         Runnable rollback = CurrentTurn.beginTry(call.getArguments());
         if (rollback == null) {
             return call.proceed();
@@ -90,6 +93,9 @@ public final class TurnRollbackInterceptor implements BeanPostProcessor, AopInfr
             return call.proceed();
         } catch (Throwable failure) {
             rollback.run();
+            if (CurrentTransaction.IS_SUPPORTED) {
+                FailedTurnRollback.mark(outer, call, failure);
+            }
             throw failure;
         }
     }

@@ -8,6 +8,8 @@ import static java.util.stream.Collectors.toList;
 import dev.dispatch.engine.settings.KindSettings;
 import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
+import dev.dispatch.engine.store.outbox.writer.TransactionTracker;
 import dev.dispatch.engine.turn.TurnObserver;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.MicrometerTracePropagator;
@@ -89,7 +91,13 @@ public record WorkersRegistrar(
                 registry,
                 "dispatch.giveUpCheck",
                 new RootBeanDefinition(GiveUpCheck.class, () -> new GiveUpCheck(beans, workers, settings.get())));
-        TurnRollbackInterceptor.register(registry, methodsWithTurnByBean(jobs));
+        TurnRollbackInterceptor.register(registry, methodsByBean(jobs));
+        if (CurrentTransaction.IS_SUPPORTED) {
+            register(
+                    registry,
+                    "dispatch.transactionTracker",
+                    new RootBeanDefinition(TransactionTracker.class, () -> new TransactionTracker(beans)));
+        }
         if (!registry.containsBeanDefinition(DeclaredTypeCheck.BEAN)) { // a test slice has no auto-configuration
             register(
                     registry,
@@ -98,9 +106,8 @@ public record WorkersRegistrar(
         }
     }
 
-    private static Map<String, List<String>> methodsWithTurnByBean(List<RecurringMethod> jobs) {
+    private static Map<String, List<String>> methodsByBean(List<RecurringMethod> jobs) {
         return jobs.stream()
-                .filter(job -> job.method().getParameterCount() > 0)
                 .collect(groupingBy(
                         RecurringMethod::bean, mapping(job -> job.method().getName(), toList())));
     }

@@ -5,7 +5,6 @@ import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
-import dev.dispatch.engine.model.value.OutboxRow.Operation;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.worker.OnCommit;
 import dev.dispatch.worker.Turn;
@@ -31,32 +30,32 @@ abstract class DeferredChanges<S> implements OnCommit<S> {
 
     @Override
     public void enlist(String name, S state) {
-        submit(row(Operation.ENLIST, name, encode(name, state), null), () -> workers.enlist(name, state));
+        submit(row(OutboxRow.Operation.ENLIST, name, encode(name, state), null), () -> workers.enlist(name, state));
     }
 
     @Override
     public void put(String name, S state) {
-        submit(row(Operation.PUT, name, encode(name, state), null), () -> workers.put(name, state));
+        submit(row(OutboxRow.Operation.PUT, name, encode(name, state), null), () -> workers.put(name, state));
     }
 
     @Override
     public void run(String name) {
-        submit(row(Operation.RUN, name, null, null), () -> workers.run(name));
+        submit(row(OutboxRow.Operation.RUN, name, null, null), () -> workers.run(name));
     }
 
     @Override
     public void pause(String name) {
-        submit(row(Operation.PAUSE, name, null, null), () -> workers.pause(name));
+        submit(row(OutboxRow.Operation.PAUSE, name, null, null), () -> workers.pause(name));
     }
 
     @Override
     public void resume(String name) {
-        submit(row(Operation.RESUME, name, null, null), () -> workers.resume(name));
+        submit(row(OutboxRow.Operation.RESUME, name, null, null), () -> workers.resume(name));
     }
 
     @Override
     public void terminate(String name) {
-        submit(row(Operation.TERMINATE, name, null, null), () -> workers.terminate(name));
+        submit(row(OutboxRow.Operation.TERMINATE, name, null, null), () -> workers.terminate(name));
     }
 
     @Override
@@ -66,7 +65,7 @@ abstract class DeferredChanges<S> implements OnCommit<S> {
         // The instance that applies the row may lack the bean, so the row carries the initial state
         NewWorker initial = workers.encoder.initialWorker(encoded.name(), now);
         workers.rosters.reserve(HeapRegions.bytesOf(encoded));
-        submit(row(Operation.SEND, name, initial, encoded), () -> workers.forward(encoded, initial));
+        submit(row(OutboxRow.Operation.SEND, name, initial, encoded), () -> workers.forward(encoded, initial));
     }
 
     /** Reserves the memory for the worker of a row, because nothing can refuse it after the commit. */
@@ -83,7 +82,7 @@ abstract class DeferredChanges<S> implements OnCommit<S> {
     }
 
     private OutboxRow row(
-            Operation operation, String givenName, @Nullable NewWorker worker, @Nullable Message message) {
+            OutboxRow.Operation operation, String givenName, @Nullable NewWorker worker, @Nullable Message message) {
         String name = worker != null ? worker.name() : workers.encoder.checkName(givenName);
         RosterId roster = new RosterId(workers.rosters.kind().name(), workers.rosters.key(name));
         return new OutboxRow(0, roster, operation, workers.clock.millis(), name, worker, message);
@@ -101,8 +100,10 @@ abstract class DeferredChanges<S> implements OnCommit<S> {
 
         @Override
         void submit(OutboxRow row, Runnable plainCall) {
-            reserveWorker(row);
-            CurrentTurn.addFollowUp(turn, row);
+            workers.rules.run(Operation.AFTER_TURN, _ -> {
+                reserveWorker(row);
+                CurrentTurn.addFollowUp(turn, row);
+            });
         }
     }
 }

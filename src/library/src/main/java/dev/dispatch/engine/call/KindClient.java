@@ -30,7 +30,6 @@ import dev.dispatch.engine.model.value.WorkerId;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
-import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
 import dev.dispatch.engine.store.outbox.writer.OutboxWriter;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -77,17 +76,13 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
             Acknowledgments acknowledgments,
             FollowUpForwarder followUps,
             List<PoolGate> gates,
+            boolean hasReactiveTransactions,
             Supplier<Collection<KindClient<?>>> kinds,
             Consumer<WorkerId> failedCalls) {}
 
     /** The parts that need a running engine. */
     private record Open(
-            Context context,
-            ReplicatingClient cluster,
-            ReplyWaiter replies,
-            @Nullable OutboxWriter outbox,
-            CallerLimit callers,
-            WatchPoller poller) {}
+            Context context, ReplicatingClient cluster, ReplyWaiter replies, Setup setup, WatchPoller poller) {}
 
     private final WorkerKind<S> kind;
     private final KindWorkers<S> workers;
@@ -115,29 +110,27 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
         return kind;
     }
 
-    /** Makes {@code onCommit()} refuse a change without a transaction, because it may be in a reactive one. */
-    public void expectReactiveTransactions() {
-        workers.onCommit.expectReactiveTransactions();
-    }
-
     /** Accepts calls from now on. */
     public void open(ReplicatingClient client, Context context) {
         Optional<WorkerStore> store = context.store();
-        boolean needsStore = client.properties().store().acknowledge() == Acknowledge.STORED;
         CallerLimit callers = new CallerLimit(
                 kind.name(),
                 context.gates(),
-                store.flatMap(WorkerStore::borrowedPool).orElse(null),
-                needsStore);
-        open = new Open(
-                context,
-                client,
-                new ReplyWaiter(this, client, context.acknowledgments(), workers.clock, CompletableFuture::new),
+                store.flatMap(WorkerStore::borrowedPool).orElse(null));
+        Setup setup = new Setup(
                 store.map(WorkerStore::outbox)
                         .map(outbox -> new OutboxWriter(
                                 outbox, client.rosters(), callers::canSpareConnection, client.nanoTime()))
                         .orElse(null),
-                callers,
+                store.filter(WorkerStore::isLasting).isPresent(),
+                client.properties().store().acknowledge() == Acknowledge.STORED,
+                context.hasReactiveTransactions(),
+                callers);
+        open = new Open(
+                context,
+                client,
+                new ReplyWaiter(this, client, context.acknowledgments(), workers.clock, CompletableFuture::new),
+                setup,
                 new WatchPoller(kind.name(), workers.watches, client));
     }
 
@@ -185,7 +178,7 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
         try {
             ReplicatingClient cluster = accepting().cluster();
             cluster.gate().requireNotSuspended();
-            return CurrentTransaction.isCompleted() ? cluster.changeAfterCommit(commands) : cluster.change(commands);
+            return CallerRules.isAfterCommit() ? cluster.changeAfterCommit(commands) : cluster.change(commands);
         } finally {
             changes.readLock().unlock();
         }
@@ -291,15 +284,9 @@ public class KindClient<S> implements KindConnection<S>, OutboxRelay.Kind {
     }
 
     @Override
-    public @Nullable OutboxWriter outbox() {
+    public Setup setup() {
         Open parts = open;
-        return parts == null ? null : parts.outbox();
-    }
-
-    @Override
-    public CallerLimit callerLimit() {
-        Open parts = open;
-        return parts == null ? CallerLimit.NONE : parts.callers();
+        return parts == null ? Setup.IN_MEMORY : parts.setup();
     }
 
     @Override

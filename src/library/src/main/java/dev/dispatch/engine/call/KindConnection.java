@@ -25,6 +25,23 @@ import org.jspecify.annotations.Nullable;
  */
 public interface KindConnection<S> extends RosterClient {
 
+    /**
+     * What the {@link CallerRules} must know of the application and its store.
+     *
+     * @param outbox null unless the store is the database of the application
+     * @param hasLastingStore whether a store outlives the process; never in an isolated test
+     * @param awaitsSaves whether {@code dispatch.store.acknowledge} insists on the store
+     * @param callers keeps waiting callers from holding all connections of a pool
+     */
+    record Setup(
+            @Nullable OutboxWriter outbox,
+            boolean hasLastingStore,
+            boolean awaitsSaves,
+            boolean hasReactiveTransactions,
+            CallerLimit callers) {
+        static final Setup IN_MEMORY = new Setup(null, false, false, false, CallerLimit.NONE);
+    }
+
     WorkerKind<S> kind();
 
     /** The name of the instance that owns a roster, as far as this instance knows. */
@@ -66,14 +83,8 @@ public interface KindConnection<S> extends RosterClient {
     /** Completes an erasure, by dropping what is kept of a name outside its roster and beyond the reach of a save. */
     default void dropLeftovers(WorkerId worker) {}
 
-    /** Null unless the store is the database of the application. */
-    default @Nullable OutboxWriter outbox() {
-        return null;
-    }
-
-    /** Keeps waiting callers from holding all connections of a pool. */
-    default CallerLimit callerLimit() {
-        return CallerLimit.NONE;
+    default Setup setup() {
+        return Setup.IN_MEMORY;
     }
 
     /** Empty while the kind runs. */

@@ -16,13 +16,11 @@ import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.NewWorker;
+import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.WorkerEntry;
 import dev.dispatch.engine.model.value.WorkerId;
-import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
-import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.observation.FailureLog;
-import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.worker.Ended;
 import dev.dispatch.worker.MailboxFullException;
 import dev.dispatch.worker.MessageFailedException;
@@ -65,6 +63,8 @@ import org.slf4j.LoggerFactory;
  * the roster deduplicates it. At the owner, {@link CommandHandler} applies the command by the rules of
  * {@code WorkerLifecycle}.
  *
+ * <p>Each method runs inside {@link CallerRules}, which may refuse it in the caller's transaction or turn.
+ *
  * <p>No method here runs a turn. A command only makes a turn or a message due, and the {@code TurnLoop} of the owner
  * runs it.
  */
@@ -78,11 +78,11 @@ public class KindWorkers<S> implements Workers<S> {
     final WorkerEncoder<S> encoder;
     final Enlistments<S> enlistments;
     final StateUpdater<S> updater;
-    final KindOnCommit<S> onCommit;
+    final CallerRules rules;
     final KindQueries queries;
 
     private final WorkerKind<S> kind;
-    private final RollbackCheck rollbacks;
+    private final KindOnCommit<S> onCommit;
     private final FailureLog fullMailboxes;
 
     @SuppressWarnings("this-escape") // KindOnCommit only stores the reference
@@ -96,7 +96,7 @@ public class KindWorkers<S> implements Workers<S> {
         this.queries = new KindQueries(rosters, clock);
         this.onCommit = new KindOnCommit<>(this);
         this.watches = new Watches(kind.name(), rosters, rosters::pollWatches);
-        this.rollbacks = new RollbackCheck(kind.name());
+        this.rules = new CallerRules(rosters);
         this.fullMailboxes = new FailureLog(
                 kind.name(),
                 "The mailbox of",
@@ -113,8 +113,13 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public long enlist(Map<String, S> states) {
-        rollbacks.requireNoTransaction("enlist");
-        return enlistments.enlist(states);
+        return rules.apply(Operation.ENLIST, _ -> enlistments.enlist(states));
+    }
+
+    /** Pauses a worker, and enlists it in the same step if its name is free. Returns whether it was enlisted. */
+    boolean enlistPaused(NewWorker worker) {
+        var command = new WorkerCommand.EnlistPaused(UUID.randomUUID(), NewWorkers.of(List.of(worker)), clock.millis());
+        return rules.apply(Operation.ENLIST, _ -> rosters.change(worker.name(), command) > 0);
     }
 
     // ---- Messages
@@ -123,8 +128,7 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public void send(String name, WorkerMessage<S> message) {
         Message encoded = encoder.newMessage(name, message, clock.millis(), null);
-        rollbacks.checkSend(encoded.key() != null);
-        deliver(encoded);
+        rules.run(encoded.key() == null ? Operation.SEND : Operation.SEND_WITH_KEY, _ -> deliver(encoded));
     }
 
     /**
@@ -136,19 +140,17 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public S call(String name, WorkerMessage<S> message) {
         requireNotPaused();
-        requireFreeToWait();
-        Reply reply;
-        try (CallerLimit.Wait wait = rosters.callerLimit().begin()) {
-            reply = rosters.awaitReply(
-                    caller -> {
-                        Message encoded = encoder.newMessage(name, message, clock.millis(), caller);
-                        wait.admitMessage(encoded.key() != null);
-                        deliver(encoded);
-                        return encoded;
-                    },
-                    kind.settings().timeout().plus(StateUpdater.EXTRA_WAIT),
-                    wait);
-        }
+        boolean hasKey = Objects.requireNonNull(message, "The message is null").idempotencyKey() != null;
+        Reply reply = rules.apply(
+                hasKey ? Operation.CALL_WITH_KEY : Operation.CALL,
+                caller -> rosters.awaitReply(
+                        address -> {
+                            Message encoded = encoder.newMessage(name, message, clock.millis(), address);
+                            deliver(encoded);
+                            return encoded;
+                        },
+                        kind.settings().timeout().plus(StateUpdater.EXTRA_WAIT),
+                        caller.admission()));
         byte[] state = reply.state();
         if (state == null) {
             throw new MessageFailedException(reply.failure(), Rejections.reasonOf(reply.failure()));
@@ -167,19 +169,6 @@ public class KindWorkers<S> implements Workers<S> {
                             .formatted(pause.kind(), pause.at()),
                     null);
         });
-    }
-
-    private void requireFreeToWait() {
-        if (CurrentTurn.isPresent()) {
-            throw new IllegalStateException(
-                    "call of %s is not allowed in a turn, because two workers could wait for each other; use afterTurn(turn).send"
-                            .formatted(kind.name()));
-        }
-        if (CurrentTransaction.isWriting()) {
-            throw new IllegalStateException(
-                    "call of %s is not allowed in the transaction %s, because the worker could wait for its locks; use onCommit().send"
-                            .formatted(kind.name(), CurrentTransaction.name()));
-        }
     }
 
     /**
@@ -230,6 +219,11 @@ public class KindWorkers<S> implements Workers<S> {
 
     /** Delivers a message whose sender has committed, and so cannot be refused. The sender has reserved the memory. */
     void forward(Message message, @Nullable NewWorker initial) {
+        rules.run(
+                Operation.SEND_WITH_KEY, _ -> deliverBeyondLimit(message, initial)); // a turn may do this without a key
+    }
+
+    private void deliverBeyondLimit(Message message, @Nullable NewWorker initial) {
         KeyCheck key = KeyCheck.NONE;
         if (message.key() != null) {
             if (offer(message, null, key) == SendResult.ACCEPTED) {
@@ -266,53 +260,56 @@ public class KindWorkers<S> implements Workers<S> {
     /** Reads the state, and replaces it by a compare-and-set between two turns. */
     @Override
     public S update(String name, UnaryOperator<S> change) {
-        rollbacks.requireNoTransaction("update", "send");
-        return updater.update(name, change);
+        return rules.apply(Operation.UPDATE, caller -> updater.update(name, change, caller.admission()));
     }
 
     @Override
     public void put(String name, S state) {
         byte[] json = encoder.encode(name, state);
-        rollbacks.requireNoTransaction("put");
-        updater.put(name, state, json, () -> enlistments.enlist(Map.of(name, state)) > 0);
+        rules.run(
+                Operation.PUT,
+                caller -> updater.put(
+                        name, state, json, () -> enlistments.enlist(Map.of(name, state)) > 0, caller.admission()));
     }
 
     @Override
     public boolean run(String name) {
-        rollbacks.requireNoTransaction("run");
-        return control(name, CommandHandler.Control.RUN);
+        return rules.apply(Operation.RUN, _ -> control(name, CommandHandler.Control.RUN));
     }
 
     @Override
     public boolean pause(String name) {
-        return control(name, CommandHandler.Control.PAUSE);
+        return rules.apply(Operation.PAUSE, _ -> control(name, CommandHandler.Control.PAUSE));
     }
 
     @Override
     public boolean resume(String name) {
-        return control(name, CommandHandler.Control.RESUME);
+        return rules.apply(Operation.RESUME, _ -> control(name, CommandHandler.Control.RESUME));
     }
 
     @Override
     public boolean terminate(String name) {
-        rollbacks.requireNoTransaction("terminate");
-        return rosters.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0;
+        return rules.apply(
+                Operation.TERMINATE, _ -> rosters.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0);
     }
 
     @Override
     public long terminateAll(WorkerQuery query) {
-        rollbacks.requireNoTransaction("terminateAll", "terminate");
-        return queries.terminate(query);
+        return rules.apply(Operation.TERMINATE_ALL, _ -> queries.terminate(query));
+    }
+
+    @Override
+    public void erase(String name) {
+        WorkerId worker = new WorkerId(new RosterId(kind.name(), rosters.key(encoder.checkLookup(name))), name);
+        rules.run(Operation.ERASE, _ -> erase(worker));
     }
 
     /**
      * The command and its save do most of the work, as one atomic change. The steps around them do what would take too
      * long for a save, or lies outside the roster. Each step is idempotent, so a retry completes a failed call.
      */
-    @Override
-    public void erase(String name) {
-        WorkerId worker = new WorkerId(new RosterId(kind.name(), rosters.key(encoder.checkLookup(name))), name);
-        rollbacks.checkErase();
+    private void erase(WorkerId worker) {
+        String name = worker.name();
         try {
             List<UUID> followUps = rosters.dropWaitingChanges(worker);
             rosters.change(name, new WorkerCommand.EraseWorker(UUID.randomUUID(), worker, followUps, clock.millis()));
@@ -357,40 +354,42 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public Optional<Status<S>> find(String name) {
-        return status(rosters.lookUp(encoder.checkLookup(name)).worker());
+        return rules.apply(
+                Operation.READ,
+                _ -> status(rosters.lookUp(encoder.checkLookup(name)).worker()));
     }
 
     @Override
     public Stream<Status<S>> stream() {
-        return rosters.workers().flatMap(worker -> status(worker).stream());
+        return rules.apply(Operation.READ, _ -> rosters.workers().flatMap(worker -> status(worker).stream()));
     }
 
     @Override
     public WorkerPage<S> page(WorkerQuery query, int number, int size) {
-        SnapshotPage page = queries.page(query, number, size);
+        SnapshotPage page = rules.apply(Operation.READ, _ -> queries.page(query, number, size));
         return new WorkerPage<>(
                 page.content().stream().map(this::statusOf).toList(), number, size, page.totalElements());
     }
 
     @Override
     public long count(WorkerQuery query) {
-        return queries.count(query);
+        return rules.apply(Operation.READ, _ -> queries.count(query));
     }
 
     @Override
     public Map<String, Long> countByInstance() {
-        return queries.countByInstance();
+        return rules.apply(Operation.READ, _ -> queries.countByInstance());
     }
 
     @Override
     public String instanceOf(String name) {
-        return rosters.ownerName(rosters.key(encoder.checkLookup(name)));
+        return rules.apply(Operation.READ, _ -> rosters.ownerName(rosters.key(encoder.checkLookup(name))));
     }
 
     @Override
     public WorkerWatch watch(String name, Consumer<? super Optional<Status<S>>> listener) {
         Objects.requireNonNull(listener, "The listener is null");
-        return watches.add(encoder.checkLookup(name), this::status, listener);
+        return rules.apply(Operation.READ, _ -> watches.add(encoder.checkLookup(name), this::status, listener));
     }
 
     private Optional<Status<S>> status(@Nullable WorkerSnapshot found) {
@@ -411,7 +410,8 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public Optional<Ended<S>> findEnded(String name) {
-        if (rosters.lookUp(encoder.checkLookup(name)).worker() != null) {
+        if (rules.apply(
+                Operation.READ, _ -> rosters.lookUp(encoder.checkLookup(name)).worker() != null)) {
             return Optional.empty();
         }
         // A full save ends the rows of missing workers. It knows neither their cause nor their last state
@@ -425,7 +425,7 @@ public class KindWorkers<S> implements Workers<S> {
                 .flatMap(slice -> slice.workers().stream())
                 .filter(ended -> ended.name().equals(name) && ended.endedAt() >= since)
                 .reduce((earlier, later) -> later)
-                .or(() -> rosters.findStoredEnd(name, since));
+                .or(() -> rules.apply(Operation.FIND_ENDED, _ -> rosters.findStoredEnd(name, since)));
     }
 
     private Ended<S> ended(WorkerSnapshot worker) {

@@ -56,9 +56,9 @@ final class StateUpdater<S> {
         this.commands = new UpdateCommands<>(kind, clock);
     }
 
-    S update(String name, UnaryOperator<S> change) {
+    S update(String name, UnaryOperator<S> change, CallerLimit.Wait wait) {
         AtomicReference<S> after = new AtomicReference<>();
-        betweenTurns(name, worker -> {
+        betweenTurns(name, wait, worker -> {
             if (worker == null) {
                 throw new NoSuchElementException("There is no worker '%s' in %s".formatted(name, kind.name()));
             }
@@ -74,8 +74,8 @@ final class StateUpdater<S> {
     }
 
     /** {@code enlist} runs if there is no such worker, and returns false if another caller has just enlisted one. */
-    void put(String name, S state, byte[] json, BooleanSupplier enlist) {
-        betweenTurns(name, worker -> {
+    void put(String name, S state, byte[] json, BooleanSupplier enlist, CallerLimit.Wait wait) {
+        betweenTurns(name, wait, worker -> {
             if (worker == null) {
                 return enlist.getAsBoolean() ? CommandHandler.UpdateResult.MADE : CommandHandler.UpdateResult.OUTDATED;
             }
@@ -120,18 +120,10 @@ final class StateUpdater<S> {
     }
 
     /** Reads a worker and tries a change, until the change is made. The worker is null if there is none. */
-    private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, CommandHandler.UpdateResult> change) {
-        // A turn never waits for a busy worker, and a look at its connections would count as its first use of a pool
-        CallerLimit limit = CurrentTurn.isPresent() ? CallerLimit.NONE : rosters.callerLimit();
-        try (CallerLimit.Wait wait = limit.begin()) {
-            retryUntilMade(name, change, wait);
-        }
-    }
-
-    private void retryUntilMade(
+    private void betweenTurns(
             String name,
-            Function<@Nullable WorkerSnapshot, CommandHandler.UpdateResult> change,
-            CallerLimit.Wait wait) {
+            CallerLimit.Wait wait,
+            Function<@Nullable WorkerSnapshot, CommandHandler.UpdateResult> change) {
         long start = System.nanoTime();
         for (long pause = 1; ; pause = Math.min(2 * pause, MAX_BACKOFF_MILLIS)) {
             CommandHandler.UpdateResult result = locks.withLock(name, () -> attempt(name, change));

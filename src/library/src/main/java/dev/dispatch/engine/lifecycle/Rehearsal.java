@@ -94,7 +94,8 @@ public final class Rehearsal {
         byte[] state = JsonMapper.shared().writeValueAsBytes(new State("", 0));
         NewWorker worker = new NewWorker(NAME, state, WorkerEntry.Deadline.planned(now, 0));
         OutboxReceipt receipt = new OutboxReceipt(NAME, 1, now);
-        PendingRow row = new PendingRow(new RosterId(NAME, 0), receipt, "ENLIST", worker, null, now, false, false, false);
+        PendingRow row =
+                new PendingRow(new RosterId(NAME, 0), receipt, "ENLIST", worker, null, now, false, false, false);
         ApplyOutbox.Change change = new ApplyOutbox.Change(row, null, ApplyOutbox.Verdict.READY, null, KeyCheck.NONE);
         Mark stored = submit(new WorkerCommand.IfCompared<>(EPOCH, new WorkerCommand.FindStoredMark()));
         submit(new ApplyOutbox(stored, List.of(change), 1, now, now));

@@ -78,6 +78,9 @@ public final class WorkerStore {
     private final PauseTable pauses;
     private final @Nullable OutboxInserter outbox;
 
+    /** A database that does not answer is a server, and so lasts. */
+    private volatile boolean isLasting = true;
+
     private volatile Kinds kinds = new Kinds(Map.of(), Map.of(), Map.of());
 
     /** Empty until {@link #connect}, because the cluster starts after the store is opened. */
@@ -155,9 +158,14 @@ public final class WorkerStore {
         return Optional.of(store.opened());
     }
 
-    /** Refuses a database that ends with its process. A database that does not answer is a server, and so passes. */
+    /** False for a database that ends with its process, and in an {@linkplain #isolate isolated} test. */
+    public boolean isLasting() {
+        return isLasting;
+    }
+
+    /** Refuses a database that ends with its process. */
     public void requireLasting() {
-        if (status.failure() == null && EmbeddedDatabaseCheck.isInMemory(connections.saves())) {
+        if (!isLasting) {
             throw new StartRefusedException(
                     "%s is only in memory, so a restart would lose all workers. Use a lasting database, or %s"
                             .formatted(place(), ApplicationDatabase.OTHER_STORES));
@@ -221,6 +229,7 @@ public final class WorkerStore {
     /** For an isolated test, which must not fence others that have the same kinds in this store. */
     public void isolate() {
         table.isolate();
+        isLasting = false;
     }
 
     /**
@@ -228,7 +237,7 @@ public final class WorkerStore {
      * heartbeat in the store.
      */
     public void checkRoutes(UUID process, LongSupplier lastHeartbeat) {
-        if (outbox != null && borrowedPool().filter(RouterCheck::isRouter).isPresent()) {
+        if (outbox != null && RouterCheck.isRouter(outbox.dataSource())) {
             RouterCheck check = new RouterCheck(connections.saves(), reader, process, lastHeartbeat);
             if (status.failure() == null) {
                 check.prepare();
@@ -240,6 +249,7 @@ public final class WorkerStore {
     WorkerStore opened() {
         try {
             table.open();
+            isLasting = !EmbeddedDatabaseCheck.isInMemory(connections.saves());
         } catch (StoreException e) {
             if (e.isPermanent()) {
                 close();

@@ -40,10 +40,13 @@ public final class CurrentTurn {
 
     /**
      * Notes that advice tries a method of a worker or a job with these arguments, and may replace some of them. Returns
-     * a task that undoes the try; null if the last argument is no turn of Dispatch.
+     * a task that undoes the try; null if the call is no turn of Dispatch.
      */
     public static @Nullable Runnable beginTry(@Nullable Object[] arguments) {
-        return arguments.length > 0 && arguments[arguments.length - 1] instanceof RunningTurn<?> turn
+        if (arguments.length == 0) {
+            return isPresent() ? () -> {} : null; // a job without a parameter can request nothing
+        }
+        return arguments[arguments.length - 1] instanceof RunningTurn<?> turn
                 ? turn.requests.beginTry(arguments)
                 : null;
     }

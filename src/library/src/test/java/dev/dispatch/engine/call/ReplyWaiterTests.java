@@ -53,7 +53,7 @@ class ReplyWaiterTests {
                             return message;
                         },
                         Duration.ofSeconds(3),
-                        CallerLimit.NONE.begin());
+                        CallerLimit.Wait.NONE);
     }
 
     private void pollFinds(@Nullable Reply reply, boolean isWaiting) {

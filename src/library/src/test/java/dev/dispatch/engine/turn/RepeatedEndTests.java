@@ -48,7 +48,7 @@ class RepeatedEndTests {
                 null,
                 1,
                 false,
- false,
+                false,
                 false);
         var change = new ApplyOutbox.Change(row, null, ApplyOutbox.Verdict.READY, null, KeyCheck.NONE);
         long[] results = new ApplyOutbox(loop.roster.saveLog().storedMark(), List.of(change), 10, loop.now, loop.now)

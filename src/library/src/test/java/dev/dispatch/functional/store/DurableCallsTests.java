@@ -296,7 +296,7 @@ class DurableCallsTests {
         isAway = true;
         await().until(() -> !health("store/outage").equals("none"));
         inTransaction(other, () -> {
-            counters.onCommit().enlist("Callback", ASLEEP);
+            afterCompletion(() -> counters.onCommit().enlist("Deferred", ASLEEP));
             afterCompletion(() -> counters.enlist("Listener", ASLEEP));
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
@@ -309,7 +309,7 @@ class DurableCallsTests {
 
         isAway = false;
         await().untilAsserted(() ->
-                assertThat(storedNames()).containsExactlyInAnyOrder("Callback", "Listener", "Synchronization"));
+                assertThat(storedNames()).containsExactlyInAnyOrder("Deferred", "Listener", "Synchronization"));
     }
 
     /** What a transaction of the application holds, and the store needs. */

@@ -82,8 +82,6 @@ class OnCommitTests {
         /** With a pool that has auto-commit off, so nothing is committed by chance. */
         MANUAL_COMMIT,
         JPA_WITH_MANUAL_COMMIT,
-        /** The transactions are on another database than the store. */
-        OTHER_DATABASE,
         NO_STORE
     }
 
@@ -162,7 +160,6 @@ class OnCommitTests {
         store = new JdbcTemplate(pool);
         manager = switch (setup) {
             case JPA, JPA_WITH_MANUAL_COMMIT -> jpa(pool);
-            case OTHER_DATABASE -> new JdbcTransactionManager(pool());
             default -> new JdbcTransactionManager(pool);
         };
         ConfigurableApplicationContext context = (setup == Setup.NO_STORE
@@ -200,7 +197,7 @@ class OnCommitTests {
     }
 
     private boolean hasOutbox() {
-        return setup != Setup.NO_STORE && setup != Setup.OTHER_DATABASE;
+        return setup != Setup.NO_STORE;
     }
 
     /** One setup is enough, because the relay does not know which transaction manager wrote a row. */
@@ -266,7 +263,6 @@ class OnCommitTests {
     @Test
     void workerBeginsWithTheCommitAndNotBefore(CapturedOutput log) {
         commit(() -> {
-            store.execute("SELECT 1"); // binds a connection, also in a transaction on another database
             enlist("Ada");
             transaction(Propagation.REQUIRES_NEW, inner -> enlist("Marker"));
             await().until(() -> !turns("Marker").isEmpty());
@@ -515,6 +511,18 @@ class OnCommitTests {
 
         settle();
         assertThat(Stream.of("Outer", "Listener").map(this::text)).containsExactly(null, "first");
+    }
+
+    @Test
+    void changeInAServiceThatJoinsTheEndedTransactionIsMade() {
+        commit(() -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+                commit(() -> enlist("Joined"));
+            }
+        }));
+
+        await().until(() -> turns("Joined").equals(List.of("first")));
     }
 
     @Test

@@ -25,12 +25,9 @@ import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -38,11 +35,8 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The application has a router, which chooses a database by the tenant of the calling thread. */
-@ExtendWith(OutputCaptureExtension.class)
 @Slow
 class TenantTests {
-    private static final String WARNING = "is not on the database of the store";
-    private static final String SHOW_WARNING = "--logging.level.dev.dispatch.worker=warn";
     private static final Item ASLEEP = new Item("asleep", 0, 0, 0);
 
     @RegisterExtension
@@ -57,7 +51,7 @@ class TenantTests {
     }
 
     private ConfigurableApplicationContext start(DataSource store) {
-        return ItemApplication.in(dispatch).storingIn(store).run(SHOW_WARNING);
+        return ItemApplication.in(dispatch).storingIn(store).run();
     }
 
     private String databaseWithTables(TestDatabase database) {
@@ -84,21 +78,36 @@ class TenantTests {
         assertThat(items.find("Undone at " + tenant)).isEmpty();
     }
 
+    private static void assertOnlyPlainChangeArrives(
+            ConfigurableApplicationContext instance, DataSource router, String tenant) {
+        Workers<Item> items = workers(instance, "items");
+        TENANT.set(tenant);
+
+        new TransactionTemplate(new JdbcTransactionManager(router))
+                .executeWithoutResult(_ -> assertThatIllegalStateException()
+                        .isThrownBy(() -> items.onCommit().enlist("Refused at " + tenant, ASLEEP))
+                        .withMessageContainingAll(
+                                "cannot write to the outbox of the store", "dispatch.store.data-source"));
+        items.onCommit().enlist("Plain at " + tenant, ASLEEP);
+
+        assertThat(items.find("Plain at " + tenant)).isPresent();
+        assertThat(items.find("Refused at " + tenant)).isEmpty();
+    }
+
     @ParameterizedTest
     @DatabaseSource({"POSTGRESQL", "H2", "SQLITE"})
-    void changeInTheDatabaseOfATenantArrivesWithAWarning(TestDatabase database, CapturedOutput log) {
+    void changeInTheTransactionOfATenantIsRefused(TestDatabase database) {
         String withTables = databaseWithTables(database);
         DataSource router = new LazyConnectionDataSourceProxy(new TenantRouter(
                 dispatch.pool(database.create(folder)),
                 Map.of("tables", dispatch.pool(withTables), "bare", dispatch.pool(database.create(folder)))));
 
         try (ConfigurableApplicationContext instance = start(router)) {
-            assertChangesArrive(instance, router, "tables");
-            assertChangesArrive(instance, router, "bare");
+            assertOnlyPlainChangeArrives(instance, router, "tables");
+            assertOnlyPlainChangeArrives(instance, router, "bare");
         }
 
         assertThat(names(withTables, "dispatch_outbox")).isEmpty();
-        assertThat(log).containsOnlyOnce(WARNING);
     }
 
     @Test
@@ -119,7 +128,7 @@ class TenantTests {
     }
 
     @Test
-    void otherAddressOfTheStoreKeepsItsOutboxButACopyDoesNot(CapturedOutput log) {
+    void otherAddressOfTheStoreKeepsItsOutboxButACopyDoesNot() {
         String url = databaseWithTables(TestDatabase.POSTGRESQL);
         String copy = databaseWithTables(TestDatabase.POSTGRESQL);
         String clerk = "clerk" + System.nanoTime();
@@ -139,7 +148,6 @@ class TenantTests {
         await().until(() ->
                 !sql(url).queryForList("SELECT process FROM dispatch_instances").isEmpty());
         List.of("default", "schema", "clerk").forEach(tenant -> assertChangesArrive(instance, router, tenant));
-        assertThat(log).doesNotContain(WARNING);
 
         sql(copy)
                 .update(
@@ -147,12 +155,12 @@ class TenantTests {
                         sql(url).queryForObject(
                                         "SELECT row_to_json(own)::text FROM dispatch_instances own", String.class));
         sql(copy).update("UPDATE dispatch_instances SET seen_at = seen_at - 60000");
-        assertChangesArrive(instance, router, "copy");
+        assertOnlyPlainChangeArrives(instance, router, "copy");
     }
 
     @ParameterizedTest
     @DatabaseSource({"MYSQL", "MARIADB"})
-    void tenantOnTheServerOfTheStoreKeepsItsOutbox(TestDatabase database, CapturedOutput log) {
+    void tenantOnTheServerOfTheStoreKeepsItsOutbox(TestDatabase database) {
         String url = database.create(folder);
         DataSource router =
                 new TenantRouter(dispatch.pool(url), Map.of("north", connect(databaseWithTables(database))));
@@ -162,24 +170,21 @@ class TenantTests {
                     .isEmpty());
             assertChangesArrive(instance, router, "north");
         }
-
-        assertThat(log).doesNotContain(WARNING);
     }
 
     /** As the manual recommends. */
     @Test
-    void centralPoolKeepsTheWorkersOfAllTenants(CapturedOutput log) {
+    void centralPoolKeepsTheWorkersOfAllTenants() {
         String central = TestDatabase.POSTGRESQL.create(folder);
         DataSource router = new TenantRouter(null, Map.of("north", connect(TestDatabase.POSTGRESQL.create(folder))));
 
         try (ConfigurableApplicationContext instance = ItemApplication.in(dispatch)
                 .storingIn(dispatch.pool(central))
                 .singleton("router", router)
-                .run(SHOW_WARNING, "--dispatch.store.data-source=database")) {
-            assertChangesArrive(instance, router, "north");
+                .run("--dispatch.store.data-source=database")) {
+            assertOnlyPlainChangeArrives(instance, router, "north");
         }
 
-        assertThat(names(central, "dispatch_workers")).containsExactly("Committed at north", "Plain at north");
-        assertThat(log).containsOnlyOnce(WARNING);
+        assertThat(names(central, "dispatch_workers")).containsExactly("Plain at north");
     }
 }

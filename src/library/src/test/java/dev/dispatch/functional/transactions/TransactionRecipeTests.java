@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -68,8 +69,9 @@ class TransactionRecipeTests {
         }
     }
 
-    /** The first attempt that commits fails afterwards, so the turn is repeated as after a crash. */
+    /** The mail of the first attempt fails. */
     static class ReminderWorker implements Worker<Reminder> {
+        private final AtomicInteger mails = new AtomicInteger();
         private final JdbcClient jdbc;
 
         ReminderWorker(JdbcClient jdbc) {
@@ -87,10 +89,16 @@ class TransactionRecipeTests {
                 jdbc.sql("INSERT INTO notices VALUES (?, ?)")
                         .params(turn.id(), reminder.visit())
                         .update();
-                throw new IOException("Spring commits despite a checked exception");
+                if (mails.incrementAndGet() == 1) {
+                    throw new IOException("The mail server is away");
+                }
             }
             turn.finish();
             return reminder;
+        }
+
+        public int mails() {
+            return mails.get();
         }
 
         @Override
@@ -167,6 +175,9 @@ class TransactionRecipeTests {
                 .containsExactlyInAnyOrder("Visit 1", "Visit 2"));
         assertThat(sql.queryForList("SELECT visit_id FROM notices", Integer.class))
                 .containsExactly(1);
+        assertThat(instance.getBean(ReminderWorker.class).mails())
+                .as("the failed mail and its retry")
+                .isEqualTo(2);
     }
 
     @ParameterizedTest

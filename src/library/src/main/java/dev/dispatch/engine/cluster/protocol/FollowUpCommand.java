@@ -34,7 +34,7 @@ public interface FollowUpCommand extends RosterCommand<Integer> {
 
         private static final int MAX_SIZE = 100;
 
-        public static Batch startOf(List<FollowUp> all, boolean ignoresLimit) {
+        private static Batch startOf(List<FollowUp> all, boolean ignoresLimit) {
             int size = 1;
             while (size < all.size()
                     && !is(Operation.PUT, all.get(size))
@@ -143,7 +143,14 @@ public interface FollowUpCommand extends RosterCommand<Integer> {
                     enlist(roster, followUp);
                 }
                 case ENLIST -> enlist(roster, followUp);
-                case RUN, PAUSE, RESUME -> roster.commands().control(followUp.id(), target, CommandHandler.Control.valueOf(row.operation().name()), now);
+                case RUN, PAUSE, RESUME ->
+                    roster.commands()
+                            .control(
+                                    followUp.id(),
+                                    target,
+                                    CommandHandler.Control.valueOf(
+                                            row.operation().name()),
+                                    now);
                 case TERMINATE -> roster.terminate(followUp.id(), target, now);
             }
             return true;

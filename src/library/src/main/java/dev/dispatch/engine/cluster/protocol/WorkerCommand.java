@@ -7,6 +7,7 @@ import dev.dispatch.engine.member.MemberConfig;
 import dev.dispatch.engine.model.CommandHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.history.RosterOverview;
+import dev.dispatch.engine.model.roster.ProcessedCommands;
 import dev.dispatch.engine.model.roster.Slice;
 import dev.dispatch.engine.model.roster.WorkerSelection;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
@@ -80,6 +81,27 @@ public interface WorkerCommand {
             Set<String> names = new HashSet<>();
             workers.forEach(worker -> names.add(worker.name()));
             return names::contains;
+        }
+    }
+
+    /** Like {@link EnlistWorkers}, and pauses the workers of these names before they can take a turn. */
+    record EnlistPaused(UUID command, NewWorkers workers, long now) implements RosterCommand<Integer> {
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            int enlisted = roster.commands().enlist(command, workers, now);
+            workers.forEach(worker -> roster.commands()
+                    .control(
+                            ProcessedCommands.NO_ID,
+                            WorkerSelection.named(List.of(worker.name())),
+                            CommandHandler.Control.PAUSE,
+                            now));
+            return enlisted;
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return new EnlistWorkers(command, workers, now).affectedNames();
         }
     }
 

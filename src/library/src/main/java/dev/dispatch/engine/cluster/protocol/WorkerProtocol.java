@@ -182,6 +182,7 @@ public final class WorkerProtocol {
                 recordType("dispatch.turn-results", TurnResults.class),
                 recordType("dispatch.turn-exchange", Exchange.class),
                 recordType("dispatch.enlist-workers", WorkerCommand.EnlistWorkers.class),
+                recordType("dispatch.enlist-paused", WorkerCommand.EnlistPaused.class),
                 update,
                 new CompactType<>(
                         "dispatch.memory-call",

@@ -11,10 +11,13 @@ import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +31,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.function.ThrowingSupplier;
 
 /**
- * The database of the application as the store. Beside a pool of HikariCP, the store has a connection of its own, so
- * that it keeps up while the pool is exhausted. From other pools it borrows a connection for each transaction.
- * Thread-safe.
+ * The database of the application as the store. Beside a pool of HikariCP, also behind a router, the store has a
+ * connection of its own, so that it keeps up while the pool is exhausted. From other pools it borrows a connection for
+ * each transaction. Thread-safe.
  */
 public final class ApplicationDatabase {
     public static final String PLACE = "The database of the application";
@@ -54,10 +57,16 @@ public final class ApplicationDatabase {
     private static final Set<Integer> AWAY_IN_MYSQL =
             Set.of(1040, 1203, 1226, 1037, 1038, 1041, 1135, 1053, 1927, 3032, 3168, 2002, 2003, 2006, 2013, 9001);
 
+    private static final boolean HAS_HIKARI =
+            ClassUtils.isPresent("com.zaxxer.hikari.HikariDataSource", ApplicationDatabase.class.getClassLoader());
+
     private static final Logger log = LoggerFactory.getLogger(ApplicationDatabase.class);
 
     /** What the store uses. A failure to connect is a {@link StoreException}. */
     private final DataSource connections;
+
+    /** By pool. Only a router leads to several. */
+    private final Map<DataSource, Optional<HikariConnector>> connectors = new ConcurrentHashMap<>();
 
     private final Duration networkTimeout;
 
@@ -81,12 +90,10 @@ public final class ApplicationDatabase {
     private ApplicationDatabase(DataSource bean, Duration networkTimeout, boolean checksSettings) {
         this.checksSettings = checksSettings;
         this.networkTimeout = networkTimeout;
-        DataSource pool = Decorators.unwrap(bean);
-        Optional<HikariConnector> hikari = ClassUtils.isPresent(
-                        "com.zaxxer.hikari.HikariDataSource", getClass().getClassLoader())
-                ? HikariConnector.of(pool)
-                : Optional.empty();
-        Optional<HikariConnector> own = hikari.filter(HikariConnector::allowsAnotherConnection);
+        Route route = new Route(bean);
+        DataSource pool = route.pool();
+        Optional<HikariConnector> hikari = connectorOf(pool);
+        Optional<HikariConnector> own = ownConnectorOf(pool);
         this.hasOneConnection = hikari.isPresent() && own.isEmpty();
         this.borrowsConnections = own.isEmpty();
         if (checksSettings && hikari.isEmpty()) {
@@ -98,14 +105,35 @@ public final class ApplicationDatabase {
             @Override
             public Connection getConnection() {
                 try {
+                    DataSource present = route.pool();
+                    Optional<HikariConnector> connector =
+                            borrowsConnections ? Optional.empty() : ownConnectorOf(present);
                     return detectDialect(
-                            own.isPresent() ? own.get().connect(networkTimeout.multipliedBy(2)) : borrow(pool));
+                            connector.isPresent()
+                                    ? connector.get().connect(networkTimeout.multipliedBy(2))
+                                    : borrow(present));
                 } catch (SQLException e) {
                     throw translate(e);
                 }
             }
         };
-        this.connections = own.isPresent() ? new ConnectionPool(source, null, own.get()::expiry) : source;
+        this.connections = borrowsConnections ? source : new ConnectionPool(source, null, () -> expiry(route));
+    }
+
+    private Optional<HikariConnector> connectorOf(DataSource pool) {
+        return HAS_HIKARI ? connectors.computeIfAbsent(pool, HikariConnector::of) : Optional.empty();
+    }
+
+    private Optional<HikariConnector> ownConnectorOf(DataSource pool) {
+        return connectorOf(pool).filter(HikariConnector::allowsAnotherConnection);
+    }
+
+    /** A connection also expires when a router chooses another pool, such as after a failover. */
+    private BooleanSupplier expiry(Route route) {
+        DataSource pool = route.pool();
+        BooleanSupplier isOld =
+                ownConnectorOf(pool).map(HikariConnector::expiry).orElse(() -> true);
+        return () -> isOld.getAsBoolean() || !route.pool().equals(pool);
     }
 
     /** Whether the store must wait while the pool of the application is exhausted. */

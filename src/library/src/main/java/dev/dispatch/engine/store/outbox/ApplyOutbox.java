@@ -1,7 +1,5 @@
 package dev.dispatch.engine.store.outbox;
 
-import dev.dispatch.engine.model.roster.WorkerSnapshot;
-import dev.dispatch.engine.model.value.WorkerEntry;
 import static dev.dispatch.engine.model.roster.ProcessedCommands.NO_ID;
 
 import dev.dispatch.engine.cluster.protocol.RosterCommand;
@@ -14,10 +12,12 @@ import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.roster.OutboxReceipt;
 import dev.dispatch.engine.model.roster.WorkerSelection;
+import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.Mark;
 import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.NewWorkers;
 import dev.dispatch.engine.model.value.OutboxRow.Operation;
+import dev.dispatch.engine.model.value.WorkerEntry;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -126,7 +126,12 @@ public record ApplyOutbox(Mark from, List<Change> changes, int limit, long now, 
             }
             case ENLIST -> enlist(roster, row);
             case RUN, PAUSE, RESUME ->
-                roster.commands().control(NO_ID, WorkerSelection.named(List.of(name)), CommandHandler.Control.valueOf(row.operation()), now);
+                roster.commands()
+                        .control(
+                                NO_ID,
+                                WorkerSelection.named(List.of(name)),
+                                CommandHandler.Control.valueOf(row.operation()),
+                                now);
             case TERMINATE -> roster.terminate(NO_ID, WorkerSelection.named(List.of(name)), now);
         }
         return true;

@@ -61,6 +61,6 @@ public record PendingRow(
                 enlistAt,
                 lastHolding > receipt.id(),
                 lastTerminate > receipt.id(),
- lastResume > receipt.id());
+                lastResume > receipt.id());
     }
 }

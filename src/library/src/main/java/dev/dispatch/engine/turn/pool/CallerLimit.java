@@ -7,83 +7,103 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the deadlock in which callers hold all connections of a pool, while the workers that they wait for need one.
- * Each kind has its own limit, and {@link PoolCallers} has the rules. Thread-safe.
+ * Ends the deadlock in which callers hold all connections of a pool, while the workers or the store that they wait for
+ * need one. Each kind has its own limit, and {@link PoolCallers} has the rules. Thread-safe.
  */
 public final class CallerLimit {
     /** Refuses nothing. */
-    public static final CallerLimit NONE = new CallerLimit("", List.of(), null, false);
+    public static final CallerLimit NONE = new CallerLimit("", List.of(), null);
 
     private static final String REMEDY = "Call outside the transaction, and with JPA set spring.jpa.open-in-view=false";
 
     private final String kind;
     private final List<PoolGate> gates;
-    private final @Nullable DataSource borrowedPool;
-    private final boolean awaitsStore;
 
-    /**
-     * Creates the limit of a kind.
-     *
-     * @param borrowedPool the bean from which the store borrows its connections; null if there is none
-     * @param awaitsStore whether each call of this kind needs the store
-     */
-    public CallerLimit(String kind, List<PoolGate> gates, @Nullable DataSource borrowedPool, boolean awaitsStore) {
+    /** The gates of the pool from which the store borrows: one or none. */
+    private final List<PoolGate> gatesOfStore;
+
+    /** {@code borrowedPool} is the bean from which the store borrows its connections; null if there is none. */
+    public CallerLimit(String kind, List<PoolGate> gates, @Nullable DataSource borrowedPool) {
         this.kind = kind;
         this.gates = gates;
-        this.borrowedPool = borrowedPool;
-        this.awaitsStore = awaitsStore;
+        this.gatesOfStore = gates.stream()
+                .filter(gate -> borrowedPool != null && gate.pool.keys().contains(borrowedPool))
+                .toList();
     }
 
-    /** Counts this thread as a caller of each pool of which it holds a connection, until the result is closed. */
-    public Wait begin() {
-        Wait wait = new Wait(heldByThisThread());
-        wait.held.forEach(gate -> gate.callers.add(wait));
-        return wait;
+    /**
+     * Counts this thread as a caller of each pool whose connection it holds and keeps from others, until the result is
+     * closed. May block for a second.
+     *
+     * @param awaitsWorker whether the thread may wait for a turn or a message
+     * @param needsStore whether it waits for the store
+     * @param isCall whether it sends a message, which it cannot take back in a deadlock
+     * @throws WorkersUnavailableException if the thread would cause a deadlock
+     */
+    public Wait admit(boolean awaitsWorker, boolean needsStore, boolean isCall) {
+        List<PoolGate> held = held(awaitsWorker ? gates : needsStore ? gatesOfStore : List.of());
+        if (held.isEmpty()) {
+            return Wait.NONE;
+        }
+        Wait wait = new Wait(kind, held);
+        held.forEach(gate -> gate.callers.add(wait));
+        try {
+            for (PoolGate gate : held) {
+                boolean isAdmitted = needsStore && gatesOfStore.contains(gate)
+                        ? gate.callers.awaitSpareConnection(wait)
+                        : !isCall || gate.callers.maySend(wait);
+                if (!isAdmitted) {
+                    wait.close();
+                    throw refusal(gate.pool);
+                }
+            }
+            return wait;
+        } catch (InterruptedException e) {
+            wait.close();
+            Thread.currentThread().interrupt();
+            throw new WorkersUnavailableException("Interrupted; the call is refused", e);
+        }
+    }
+
+    /** Whether this thread holds a connection of a known pool. */
+    public boolean holdsConnection() {
+        return !held(gates).isEmpty();
+    }
+
+    /** Whether the store borrows from a pool of one connection, and this thread holds a connection of that bean. */
+    public boolean holdsOnlyConnectionOfStore() {
+        return held(gatesOfStore).stream().anyMatch(gate -> gate.pool.size().getAsInt() == 1);
     }
 
     /**
      * Whether this thread holds connections of known pools, and each of those pools has half of its connections free.
      */
     public boolean canSpareConnection() {
-        List<PoolGate> held = heldByThisThread();
+        List<PoolGate> held = held(gates);
         return !held.isEmpty() && held.stream().allMatch(gate -> gate.pool.isHalfFree());
     }
 
-    private List<PoolGate> heldByThisThread() {
-        return gates.stream().filter(gate -> gate.pool.isHeldByThisThread()).toList();
+    private static List<PoolGate> held(List<PoolGate> some) {
+        return some.isEmpty()
+                ? some
+                : some.stream().filter(gate -> gate.pool.isHeldByThisThread()).toList();
     }
 
-    /** The wait of one thread for a worker. */
-    public final class Wait implements AutoCloseable {
+    /** The wait of one thread for a worker or for the store. */
+    public static final class Wait implements AutoCloseable {
+        /** Of a thread that holds no connection. */
+        public static final Wait NONE = new Wait("", List.of());
+
+        private final String kind;
         private final List<PoolGate> held;
 
-        private Wait(List<PoolGate> held) {
+        Wait(String kind, List<PoolGate> held) {
+            this.kind = kind;
             this.held = held;
         }
 
         String kind() {
             return kind;
-        }
-
-        /**
-         * Admits a message whose reply this thread will wait for. May block for a second.
-         *
-         * @param hasKey whether the store must look up an idempotency key
-         * @throws WorkersUnavailableException if the message would cause a deadlock
-         */
-        public void admitMessage(boolean hasKey) {
-            for (PoolGate gate : held) {
-                boolean needsConnection =
-                        (hasKey || awaitsStore) && gate.pool.keys().contains(borrowedPool);
-                try {
-                    if (!(needsConnection ? gate.callers.awaitSpareConnection(this) : gate.callers.maySend(this))) {
-                        throw refusal(gate.pool);
-                    }
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                    throw new WorkersUnavailableException("Interrupted; the call is refused", e);
-                }
-            }
         }
 
         /**
@@ -121,7 +141,7 @@ public final class CallerLimit {
     }
 
     private static String holdAll(ApplicationPool pool) {
-        return "hold all %d connections of the pool '%s', so the workers that they wait for get none"
+        return "hold all %d connections of the pool '%s', so the workers or the store that they wait for get none"
                 .formatted(pool.size().getAsInt(), pool.bean());
     }
 }

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The callers that hold a connection of one pool while they wait for workers. They are in a deadlock if they hold all
- * connections, a turn of a called kind waits for one, and no caller has come or gone for a second. One caller then
- * gives up, which frees a connection. Thread-safe.
+ * The callers that hold a connection of one pool while they wait for workers or the store. They are in a deadlock if
+ * they hold all connections, a turn of a called kind waits for one, and no caller has come or gone for a second. One
+ * caller then gives up, which frees a connection. Thread-safe.
  *
  * <p>Callers may hold the whole pool until then, because most receivers need no connection, and open-in-view is the
  * default.
@@ -71,8 +71,9 @@ final class PoolCallers {
     }
 
     /**
-     * Like {@link #maySend}, for a message that is known to need a connection. Such a message gains nothing if it is
-     * sent while callers hold the pool. So this method blocks until another caller has gone.
+     * Like {@link #maySend}, for an operation that is known to need a connection, because the store borrows from this
+     * pool. It gains nothing if it begins while callers hold the pool. So this method blocks until another caller has
+     * gone.
      */
     synchronized boolean awaitSpareConnection(CallerLimit.Wait caller) throws InterruptedException {
         long before = departures;

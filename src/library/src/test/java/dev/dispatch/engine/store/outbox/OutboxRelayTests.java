@@ -143,6 +143,7 @@ class OutboxRelayTests {
 
     private static PendingRow row(String name, int id, boolean isFollowed, byte[] state) {
         NewWorker worker = new NewWorker(name, state, Deadline.planned(0, 1));
-        return new PendingRow(ROSTER, new OutboxReceipt(name, id, 0), "ENLIST", worker, null, 1, isFollowed, false, false);
+        return new PendingRow(
+                ROSTER, new OutboxReceipt(name, id, 0), "ENLIST", worker, null, 1, isFollowed, false, false);
     }
 }

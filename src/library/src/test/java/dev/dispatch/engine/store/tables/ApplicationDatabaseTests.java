@@ -22,6 +22,7 @@ import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.outbox.table.OutboxRows;
+import dev.dispatch.engine.store.outbox.writer.CallerContext;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.engine.store.tables.FencedTable.Committed;
 import dev.dispatch.fixtures.TestDatabase;
@@ -182,8 +183,10 @@ class ApplicationDatabaseTests {
         transaction.executeWithoutResult(
                 status -> Stream.of("ada", "Ada", "Adá").map(row).forEach(outbox::add));
 
-        assertThat(outbox.addBehindOthers(row.apply("ADA"))).isFalse();
-        assertThat(outbox.addBehindOthers(row.apply("Ada"))).isTrue();
+        assertThat(outbox.addBehindOthers(row.apply("ADA"), CallerContext.NO_TRANSACTION, false))
+                .isFalse();
+        assertThat(outbox.addBehindOthers(row.apply("Ada"), CallerContext.NO_TRANSACTION, false))
+                .isTrue();
         List<PendingRow> committed = rows.get().stream().skip(1).toList();
         assertThat(committed).map(PendingRow::isFollowed).containsExactly(true, false, false);
         assertThat(committed).map(each -> each.worker().name()).containsExactly("Ada", "Adá", "Ada");

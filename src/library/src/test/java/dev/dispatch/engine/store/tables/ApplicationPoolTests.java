@@ -16,6 +16,7 @@ import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.outbox.PendingRow;
 import dev.dispatch.engine.store.outbox.table.OutboxRows;
+import dev.dispatch.engine.store.outbox.writer.CallerContext;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.TestDatabase;
@@ -284,7 +285,7 @@ class ApplicationPoolTests {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
                 public void afterCompletion(int outcome) {
-                    outbox.addBehindOthers(row);
+                    outbox.addBehindOthers(row, CallerContext.LISTENER, true);
                 }
             });
         });

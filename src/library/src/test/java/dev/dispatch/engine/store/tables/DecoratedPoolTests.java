@@ -9,14 +9,18 @@ import com.p6spy.engine.event.CompoundJdbcEventListener;
 import com.p6spy.engine.event.JdbcEventListener;
 import com.p6spy.engine.spy.P6DataSource;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.fixtures.TenantRouter;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -27,6 +31,7 @@ import net.ttddyy.dsproxy.listener.lifecycle.JdbcLifecycleEventListenerAdapter;
 import net.ttddyy.dsproxy.proxy.jdk.JdkJdbcProxyFactory;
 import net.ttddyy.dsproxy.support.ProxyDataSource;
 import net.ttddyy.dsproxy.support.ProxyDataSourceBuilder;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
@@ -41,6 +46,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
 
 /** The store bypasses a decorator that only watches, and borrows through any other one. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -77,6 +83,7 @@ class DecoratedPoolTests {
                                 .traceMethods()
                                 .buildProxy()),
                 named("P6Spy", P6DataSource::new),
+                named("a router", pool -> new TenantRouter(new P6DataSource(pool), Map.of())),
                 named(
                         "a chain",
                         pool -> new LazyConnectionDataSourceProxy(new ProxyDataSource(new P6DataSource(pool)))));
@@ -85,6 +92,21 @@ class DecoratedPoolTests {
     static Stream<Named<UnaryOperator<DataSource>>> changing() {
         return Stream.of(
                 named("a subclass", pool -> new ProxyDataSource(pool) {}),
+                named("a subclass behind a router", pool -> new TenantRouter(new ProxyDataSource(pool) {}, Map.of())),
+                named("a router that prepares its connections", pool -> {
+                    var router = new IsolationLevelDataSourceRouter() {
+                        @Override
+                        public Connection getConnection() throws SQLException {
+                            Connection connection = super.getConnection();
+                            connection.setSchema("PUBLIC");
+                            return connection;
+                        }
+                    };
+                    router.setTargetDataSources(Map.of());
+                    router.setDefaultTargetDataSource(pool);
+                    router.initialize();
+                    return router;
+                }),
                 named("a listener of P6Spy", pool -> {
                     P6DataSource spy = new P6DataSource(pool);
                     spy.setJdbcEventListenerFactory(
@@ -130,6 +152,21 @@ class DecoratedPoolTests {
                         .borrowedPool())
                 .isPresent();
         assertThat(log).containsOnlyOnce(BORROWS);
+    }
+
+    @Test
+    void storeFollowsARouterToAnotherPool() {
+        TenantRouter router = new TenantRouter(stores.pool("jdbc:h2:mem:first"), Map.of());
+        Database store = new ApplicationDatabase(router).withTables(WorkerSchema.names("shop"));
+        Function<JdbcTemplate, List<@Nullable String>> name =
+                jdbc -> jdbc.queryForList("SELECT DATABASE()", String.class);
+        assertThat(store.query(name)).containsExactly("FIRST");
+
+        router.setDefaultTargetDataSource(stores.pool("jdbc:h2:mem:second"));
+        router.initialize();
+
+        assertThat(store.query(name)).containsExactly("SECOND");
+        store.disconnect();
     }
 
     @Test

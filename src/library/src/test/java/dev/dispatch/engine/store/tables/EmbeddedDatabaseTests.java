@@ -12,6 +12,7 @@ import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.sql.pool.EmbeddedDatabaseCheck;
 import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.store.outbox.writer.CallerContext;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.testing.LoggedWarnings;
@@ -240,7 +241,7 @@ class EmbeddedDatabaseTests {
                         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                             @Override
                             public void afterCompletion(int outcome) {
-                                results.add(outbox.addBehindOthers(row));
+                                results.add(outbox.addBehindOthers(row, CallerContext.LISTENER, true));
                             }
                         }));
         assertThat(results).hasSize(1);

@@ -7,6 +7,7 @@ import dev.dispatch.engine.model.roster.RosterId;
 import dev.dispatch.engine.model.roster.WorkerSnapshot;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.sql.pool.ApplicationDatabase;
+import dev.dispatch.engine.store.outbox.writer.CallerContext;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;
@@ -105,7 +106,9 @@ class QueryPlanTests {
         Runnable lookUp = () -> {
             assertThat(table.find(MAILS, "Absent")).isEmpty();
             assertThat(outbox.addBehindOthers(
-                            new OutboxRow(0, MAILS, OutboxRow.Operation.RUN, 1, "Absent", null, null)))
+                            new OutboxRow(0, MAILS, OutboxRow.Operation.RUN, 1, "Absent", null, null),
+                            CallerContext.NO_TRANSACTION,
+                            false))
                     .isFalse();
         };
         sql.execute("VACUUM ANALYZE dispatch_outbox, dispatch_workers");

@@ -11,6 +11,7 @@ import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.model.value.RosterCheckpoint;
 import dev.dispatch.engine.sql.pool.ApplicationDatabase;
 import dev.dispatch.engine.store.outbox.table.OutboxRows;
+import dev.dispatch.engine.store.outbox.writer.CallerContext;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.ItemApplication;
@@ -96,7 +97,8 @@ class ReadReplicaTests {
         assertThat(OutboxRows.of(table.database(), ITEMS))
                 .map(each -> each.worker().name())
                 .containsExactly("Waiting");
-        assertThat(outbox.addBehindOthers(run("Waiting"))).isTrue();
+        assertThat(outbox.addBehindOthers(run("Waiting"), CallerContext.NO_TRANSACTION, false))
+                .isTrue();
     }
 
     @Test

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.sql.TableNames;
 import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.store.outbox.writer.CallerContext;
 import dev.dispatch.engine.store.outbox.writer.OutboxInserter;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.settings.StartRefusedException;
@@ -149,7 +150,7 @@ class SearchPathTests {
             new JdbcTemplate(pool).execute(switchTo + " " + tenant);
 
             outbox.add(row);
-            outbox.addBehindOthers(row);
+            outbox.addBehindOthers(row, CallerContext.NO_TRANSACTION, false);
             table.open();
             save(table, "Bob");
         }

@@ -189,6 +189,6 @@ public final class SimulatedRows {
                 Math.max(row.createdAt(), namesake == null || namesake.isAlive() ? 0 : namesake.enlistedAt() + 1),
                 later.stream().anyMatch(operation -> operation != OutboxRow.Operation.SEND),
                 later.contains(OutboxRow.Operation.TERMINATE),
- later.contains(OutboxRow.Operation.RESUME));
+                later.contains(OutboxRow.Operation.RESUME));
     }
 }

@@ -17,8 +17,7 @@ class CallerLimitTests {
     @CsvSource({"1, 0, true", "5, 0, true", "6, 0, false", "5, 1, false", "10, 22, false"})
     void connectionCanBeSparedOnlyWhileHalfOfItsPoolIsFree(int active, int waiting, boolean canSpare) {
         ApplicationPool pool = new ApplicationPool("", List.of(source), () -> 10, () -> active, () -> waiting, mock());
-        CallerLimit callers =
-                new CallerLimit("orders", List.of(new PoolGate(pool, InstantSource.system())), null, true);
+        CallerLimit callers = new CallerLimit("orders", List.of(new PoolGate(pool, InstantSource.system())), null);
         assertThat(callers.canSpareConnection()).as("that of an unknown pool").isFalse();
 
         TransactionSynchronizationManager.bindResource(source, "connection");

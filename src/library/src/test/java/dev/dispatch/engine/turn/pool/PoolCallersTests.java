@@ -26,7 +26,7 @@ class PoolCallersTests {
     private final CallerLimit.Wait last = arrive("accounts");
 
     private CallerLimit.Wait arrive(String kind) {
-        CallerLimit.Wait caller = new CallerLimit(kind, List.of(), null, false).begin();
+        CallerLimit.Wait caller = new CallerLimit.Wait(kind, List.of());
         callers.add(caller);
         return caller;
     }

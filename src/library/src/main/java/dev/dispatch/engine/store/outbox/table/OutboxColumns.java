@@ -102,7 +102,9 @@ public final class OutboxColumns {
                 worker,
                 message,
                 enlistAt,
-false, false, false);
+                false,
+                false,
+                false);
     }
 
     private static Message readMessage(String name, JsonNode json) {

@@ -107,11 +107,14 @@ sealed class OutboxIndex permits BoundedIndex {
             return new LastRows(
                     operation.equals(OutboxRow.Operation.SEND.name()) ? 0 : id,
                     operation.equals(OutboxRow.Operation.TERMINATE.name()) ? id : 0,
- operation.equals(OutboxRow.Operation.RESUME.name()) ? id : 0);
+                    operation.equals(OutboxRow.Operation.RESUME.name()) ? id : 0);
         }
 
         LastRows merge(LastRows other) {
-            return new LastRows(Math.max(holding, other.holding), Math.max(terminate, other.terminate), Math.max(resume, other.resume));
+            return new LastRows(
+                    Math.max(holding, other.holding),
+                    Math.max(terminate, other.terminate),
+                    Math.max(resume, other.resume));
         }
     }
 

@@ -8,18 +8,23 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Collects the actions of one transaction, and runs them when it has committed. It follows savepoints and suspensions.
  */
-final class AfterCommitActions implements TransactionSynchronization {
+public final class AfterCommitActions implements TransactionSynchronization {
 
-    private static final ThreadLocal<@Nullable Boolean> RUNNING = new ThreadLocal<>();
+    /** Makes a change that no outbox carries. Must not throw. */
+    public interface Callback {
+        /** {@code isPausedNext} says whether the transaction's next change of that worker is a pause. */
+        void run(boolean isPausedNext);
+    }
 
-    private final List<Runnable> actions = new ArrayList<>();
+    private record Change(OutboxRow row, Callback callback) {}
+
+    private final List<Change> changes = new ArrayList<>();
 
     /**
      * The workers for which the transaction has written rows. A savepoint removes none, because a needless wake-up call
@@ -27,25 +32,42 @@ final class AfterCommitActions implements TransactionSynchronization {
      */
     private final Map<OutboxWriter, Set<WorkerId>> written = new HashMap<>();
 
-    /** The number of actions at each savepoint. */
+    /** The number of changes at each savepoint. */
     private final Map<Object, Integer> savepoints = new HashMap<>();
+
+    /** Whether the transaction had {@linkplain CallerContext#ENDED ended} before its first action. */
+    private final boolean isLate;
 
     private boolean onlyEnlists = true;
     private boolean hasSeenCommitBegin;
+    private boolean hasSeenCommit;
 
-    static AfterCommitActions ofCurrentTransaction() {
+    private AfterCommitActions(boolean isLate) {
+        this.isLate = isLate;
+    }
+
+    /** The actions of the active transaction of this thread. */
+    public static AfterCommitActions of(CallerContext context) {
         if (TransactionSynchronizationManager.getResource(AfterCommitActions.class)
                 instanceof AfterCommitActions bound) {
             return bound;
         }
-        AfterCommitActions completion = new AfterCommitActions();
-        TransactionSynchronizationManager.registerSynchronization(completion);
-        completion.resume();
-        return completion;
+        AfterCommitActions actions = new AfterCommitActions(context == CallerContext.ENDED);
+        TransactionSynchronizationManager.registerSynchronization(actions);
+        actions.resume();
+        return actions;
     }
 
-    void add(Runnable action) {
-        actions.add(action);
+    /** Whether the active transaction has actions, and is known not to have ended. */
+    static boolean areOfOpenTransaction() {
+        return TransactionSynchronizationManager.getResource(AfterCommitActions.class)
+                        instanceof AfterCommitActions bound
+                && !bound.isLate;
+    }
+
+    /** Makes the change of a row after the commit, unless a rollback to a savepoint undoes it. */
+    public void add(OutboxRow row, Callback callback) {
+        changes.add(new Change(row, callback));
     }
 
     /** Wakes the owner of a row's worker after the commit. */
@@ -76,12 +98,12 @@ final class AfterCommitActions implements TransactionSynchronization {
 
     @Override
     public void savepoint(Object savepoint) {
-        savepoints.put(savepoint, actions.size());
+        savepoints.put(savepoint, changes.size());
     }
 
     @Override
     public void savepointRollback(Object savepoint) {
-        actions.subList(Math.min(savepoints.getOrDefault(savepoint, 0), actions.size()), actions.size())
+        changes.subList(Math.min(savepoints.getOrDefault(savepoint, 0), changes.size()), changes.size())
                 .clear();
     }
 
@@ -93,42 +115,37 @@ final class AfterCommitActions implements TransactionSynchronization {
 
     /**
      * JPA flushes during the commit. If the callback of an entity has registered this object then, it has missed
-     * {@link #beforeCompletion}, but is still in time. An object that is registered after the commit misses this call
-     * too, and is late.
+     * {@link #beforeCompletion}, but is still in time.
      */
     @Override
     public void afterCommit() {
         beforeCompletion();
+        hasSeenCommit = true;
     }
 
     @Override
     public void afterCompletion(int status) {
         suspend();
-        if (status == STATUS_COMMITTED) {
-            if (!hasSeenCommitBegin) {
-                // The rows come from a callback in afterCommit(), where Spring commits nothing more
-                written.keySet().forEach(OutboxWriter::commitLateRows);
+        // When a method that has joined an ended transaction returns, Spring calls afterCommit, but reports no outcome
+        if (status == STATUS_COMMITTED || (isLate && hasSeenCommit)) {
+            if (isLate) {
+                written.keySet().forEach(OutboxWriter::commitLateRows); // Spring commits nothing more
             }
             written.forEach((writer, workers) -> writer.wake(workers, onlyEnlists));
-            runActions();
+            runCallbacks();
             written.keySet().stream().findAny().ifPresent(OutboxWriter::pauseIfOverloaded);
         }
     }
 
-    private void runActions() {
-        boolean isNested = areRunning();
-        RUNNING.set(true);
-        try {
-            actions.forEach(Runnable::run);
-        } finally {
-            if (!isNested) {
-                RUNNING.remove();
-            }
+    private void runCallbacks() {
+        boolean[] isPausedNext = new boolean[changes.size()];
+        Map<WorkerId, OutboxRow.Operation> next = new HashMap<>();
+        for (int index = changes.size() - 1; index >= 0; index--) {
+            OutboxRow row = changes.get(index).row();
+            isPausedNext[index] = next.put(row.workerId(), row.operation()) == OutboxRow.Operation.PAUSE;
         }
-    }
-
-    /** Whether this thread runs the actions of a committed transaction. */
-    static boolean areRunning() {
-        return RUNNING.get() != null;
+        for (int index = 0; index < isPausedNext.length; index++) {
+            changes.get(index).callback().run(isPausedNext[index]);
+        }
     }
 }

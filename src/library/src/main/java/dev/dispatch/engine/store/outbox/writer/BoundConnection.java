@@ -1,12 +1,18 @@
 package dev.dispatch.engine.store.outbox.writer;
 
 import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.ResourceHolder;
+import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -15,16 +21,28 @@ import org.springframework.util.ReflectionUtils;
  * may be absent.
  */
 final class BoundConnection {
+    /** A connection in a transaction. {@code isSuspendedWriter} says whether that is suspended and not read-only. */
+    record Held(ConnectionHolder holder, boolean isSuspendedWriter) {}
+
     private final DataSource dataSource;
 
     BoundConnection(DataSource dataSource) {
         this.dataSource = dataSource;
     }
 
+    /** By which Spring binds the connection. A scoped proxy can have another one later. */
+    private Object key() {
+        return TransactionSynchronizationUtils.unwrapResourceIfNecessary(dataSource);
+    }
+
     /** Whether the transaction of this thread runs on this data source. */
     boolean isInTransaction() {
+        return isInTransaction(TransactionSynchronizationManager.getResource(dataSource));
+    }
+
+    private static boolean isInTransaction(@Nullable Object resource) {
         // In a transaction on another database, Spring also binds a connection to this one, which nobody commits
-        return TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder
+        return resource instanceof ConnectionHolder holder
                 && (!holder.isSynchronizedWithTransaction() || hasBegun(holder));
     }
 
@@ -35,18 +53,58 @@ final class BoundConnection {
                 && isEndedByJpa();
     }
 
+    /** Whether Spring has bound a connection to this data source, which a {@code JdbcTemplate} would use. */
+    boolean isBound() {
+        return TransactionSynchronizationManager.hasResource(dataSource);
+    }
+
     /**
-     * Whether this thread still holds the connection of a completed transaction, as in a listener after the commit.
-     * False if the thread also holds a connection to another database, because then this one may belong to an outer
+     * The connection that a listener still holds after a transaction on this data source, even if the listener has
+     * suspended it. Null beside a resource of another manager, because then the connection may belong to an outer
      * transaction that is still open.
      */
-    boolean isLeftFromCompletedTransaction() {
-        return TransactionSynchronizationManager.isActualTransactionActive()
-                && TransactionSynchronizationManager.hasResource(dataSource)
-                && TransactionSynchronizationManager.getResourceMap().values().stream()
-                                .filter(ConnectionHolder.class::isInstance)
-                                .count()
-                        == 1;
+    @Nullable
+    Connection leftFromEndedTransaction() {
+        TrackedTransaction ended = TrackedTransaction.ended();
+        Map<Object, Object> resources =
+                ended != null ? ended.resources : TransactionSynchronizationManager.getResourceMap();
+        return resources.get(key()) instanceof ConnectionHolder holder
+                        && isInTransaction(holder)
+                        && resources.values().stream()
+                                .noneMatch(other -> !other.equals(holder) && isOfOtherManager(other))
+                ? holder.getConnection()
+                : null;
+    }
+
+    private static boolean isOfOtherManager(Object resource) {
+        return resource instanceof ConnectionHolder
+                || (resource instanceof ResourceHolderSupport holder
+                        && holder.isSynchronizedWithTransaction()
+                        && !holdsEntityManager(holder));
+    }
+
+    /** Whether the connection is known to belong to an open transaction, in which another manager has begun one. */
+    boolean belongsToOuterTransaction() {
+        Object holder = TransactionSynchronizationManager.getResource(dataSource);
+        return holder != null
+                && TrackedTransaction.all().stream()
+                        .anyMatch(outer -> outer.isSuspendedWriter() && outer.resources.containsValue(holder));
+    }
+
+    /** The connections of this thread to this data source that are in a transaction, also a suspended one. */
+    List<Held> inTransactions() {
+        List<Held> held = new ArrayList<>();
+        // Not by getResource, which would count as the first use of a pool in a turn
+        if (TransactionSynchronizationManager.getResourceMap().get(key()) instanceof ConnectionHolder holder
+                && isInTransaction(holder)) {
+            held.add(new Held(holder, false));
+        }
+        for (TrackedTransaction each : TrackedTransaction.all()) {
+            if (each.resources.get(key()) instanceof ConnectionHolder holder && isInTransaction(holder)) {
+                held.add(new Held(holder, each.isSuspendedWriter()));
+            }
+        }
+        return held;
     }
 
     /** Whether a transaction manager has begun a transaction on the holder of a connection or an entity manager. */

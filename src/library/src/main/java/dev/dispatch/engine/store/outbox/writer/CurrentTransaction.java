@@ -1,13 +1,15 @@
 package dev.dispatch.engine.store.outbox.writer;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.test.context.transaction.TestTransaction;
 import org.springframework.transaction.ReactiveTransactionManager;
-import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
@@ -17,7 +19,8 @@ import org.springframework.util.ClassUtils;
  */
 public final class CurrentTransaction {
 
-    private static final boolean ARE_PRESENT = ClassUtils.isPresent(
+    /** Whether the application has the transaction classes of Spring. */
+    public static final boolean IS_SUPPORTED = ClassUtils.isPresent(
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             CurrentTransaction.class.getClassLoader());
 
@@ -30,64 +33,65 @@ public final class CurrentTransaction {
 
     /** Whether the application has a manager of reactive transactions. No thread knows of those. Creates no bean. */
     public static boolean mayBeReactive(ListableBeanFactory application) {
-        return ARE_PRESENT
+        return IS_SUPPORTED
                 && BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
                                         application, ReactiveTransactionManager.class, true, false)
                                 .length
                         > 0;
     }
 
-    /** False in listeners after the completion, although the connection is still bound. */
-    private static boolean isActive() {
-        return ARE_PRESENT
-                && TransactionSynchronizationManager.isActualTransactionActive()
-                && TransactionSynchronizationManager.isSynchronizationActive();
-    }
-
-    public static boolean isWriting() {
-        return isActive() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
-    }
-
-    /**
-     * Whether a rollback may still undo the work of this thread. The transaction that Spring wraps around a test does
-     * not count, because a test enlists its workers there.
-     */
-    public static boolean mayRollBack() {
-        return isWriting() && !isCompleted() && !isManagedByTest();
-    }
-
-    /** Whether this thread runs a listener or a callback of a transaction that has already ended. */
-    public static boolean isCompleted() {
-        if (!ARE_PRESENT) {
-            return false;
+    /** The context of this thread, apart from the two that depend on the application and its store. */
+    public static CallerContext context() {
+        if (!IS_SUPPORTED) {
+            return CallerContext.NO_TRANSACTION;
         }
-        if (!TransactionSynchronizationManager.isActualTransactionActive()) {
-            return AfterCommitActions.areRunning(); // JTA may call them outside of Spring's transaction
+        boolean isActual = TransactionSynchronizationManager.isActualTransactionActive();
+        boolean isSynchronized = TransactionSynchronizationManager.isSynchronizationActive();
+        if (!isActual || !isSynchronized) {
+            // Spring resets the first flag when a transactional method returns to the listener
+            boolean isListener = isActual || ((isSynchronized || holdsTransactionalResource()) && isInCallback());
+            return isListener ? CallerContext.LISTENER : CallerContext.NO_TRANSACTION;
         }
-        return !isActive() || isInCallback() || BoundConnection.isEndedByJpa();
+        boolean isReadOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+        if (hasEnded()) {
+            return isReadOnly ? CallerContext.LISTENER : CallerContext.ENDED;
+        }
+        if (isReadOnly) {
+            return CallerContext.READ_ONLY;
+        }
+        return HAS_TEST_CLASSES && TestTransaction.isActive() ? CallerContext.TEST : CallerContext.WRITING;
     }
 
-    /**
-     * Whether a callback after the end of a transaction is on the stack, and has begun no transaction by an annotation.
-     * Spring has no state for this: in {@code afterCommit}, and in a method that joins the ended transaction, it
-     * reports an active one.
-     */
+    /** Whether the transaction that Spring reports as active has ended. */
+    private static boolean hasEnded() {
+        TrackedTransaction tracked = TrackedTransaction.active();
+        if (tracked != null) {
+            return tracked.isCompleting() && BoundConnection.isEndedByJpa();
+        }
+        return BoundConnection.isEndedByJpa() || (!AfterCommitActions.areOfOpenTransaction() && isInCallback());
+    }
+
+    /** Spares most threads the walk of their stack. */
+    private static boolean holdsTransactionalResource() {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .anyMatch(
+                        each -> each instanceof ResourceHolderSupport holder && holder.isSynchronizedWithTransaction());
+    }
+
+    /** Whether a callback after the end of a transaction is on the stack. Spring has no state for this. */
     private static boolean isInCallback() {
-        List<String> methods = StackWalker.getInstance()
-                .walk(frames -> frames.filter(
-                                frame -> frame.getClassName().startsWith("org.springframework.transaction."))
-                        .map(StackWalker.StackFrame::getMethodName)
-                        .toList());
-        List<String> inside = methods.stream()
-                .takeWhile(method -> !CALLBACKS.contains(method))
-                .toList();
-        return inside.size() < methods.size()
-                && !(inside.contains("invokeWithinTransaction")
-                        && TransactionAspectSupport.currentTransactionStatus().isNewTransaction());
+        return StackWalker.getInstance()
+                .walk(frames ->
+                        frames.anyMatch(frame -> frame.getClassName().startsWith("org.springframework.transaction.")
+                                && CALLBACKS.contains(frame.getMethodName())));
     }
 
-    private static boolean isManagedByTest() {
-        return HAS_TEST_CLASSES && TestTransaction.isActive();
+    /** What Spring has bound to this thread: now, and for each transaction that may be suspended. */
+    public static List<Map<Object, Object>> resources() {
+        return Stream.concat(
+                        Stream.of(TransactionSynchronizationManager.getResourceMap()),
+                        TrackedTransaction.all().stream().map(each -> each.resources))
+                .toList();
     }
 
     /** The name of the transaction, for messages. */
@@ -95,22 +99,5 @@ public final class CurrentTransaction {
         return Objects.requireNonNullElse(
                 TransactionSynchronizationManager.getCurrentTransactionName(),
                 "of " + Thread.currentThread().getName());
-    }
-
-    /**
-     * Whether this thread has a transaction that a call of {@code onCommit()} must join.
-     *
-     * @throws IllegalStateException if that transaction is read-only
-     */
-    public static boolean mustJoin() {
-        if (isActive() && !isWriting()) {
-            throw new IllegalStateException("onCommit() needs a transaction that writes, but this one is read-only");
-        }
-        return isActive();
-    }
-
-    /** Runs an action after the commit, unless a rollback to a savepoint undoes it. */
-    public static void afterCommit(Runnable action) {
-        AfterCommitActions.ofCurrentTransaction().add(action);
     }
 }

@@ -5,6 +5,7 @@ import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.dialect.Dialects;
 import dev.dispatch.engine.sql.pool.EmbeddedDatabaseCheck;
+import dev.dispatch.engine.sql.pool.Route;
 import dev.dispatch.engine.sql.session.StoreJdbcTemplate;
 import dev.dispatch.engine.sql.session.WaitListener;
 import dev.dispatch.engine.store.outbox.table.OutboxColumns;
@@ -13,15 +14,19 @@ import dev.dispatch.worker.WorkersUnavailableException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.SqlParameterValue;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Inserts rows into {@code dispatch_outbox}, in the transactions of the application. {@link OutboxTable} reads them.
@@ -32,9 +37,15 @@ public final class OutboxInserter {
     private static final String INSERT =
             "INSERT INTO dispatch_outbox (" + OutboxColumns.NAMES + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
 
+    private static final Logger log = LoggerFactory.getLogger(OutboxInserter.class);
+
     private final Database store;
     private final BoundConnection boundConnection;
     private final JdbcTemplate jdbc;
+    private final Route route;
+
+    /** The pool to which the data source leads for the store. */
+    private final DataSource poolOfStore;
 
     private volatile Predicate<JdbcTemplate> routeCheck = caller -> true;
 
@@ -46,6 +57,40 @@ public final class OutboxInserter {
                 : application;
         this.jdbc = new JdbcTemplate(target);
         this.boundConnection = new BoundConnection(target);
+        this.route = new Route(application);
+        this.poolOfStore = route.pool();
+    }
+
+    /** The bean on whose connections the application writes its rows. */
+    public DataSource dataSource() {
+        return Objects.requireNonNull(jdbc.getDataSource());
+    }
+
+    /** False if a router gives this thread another pool than it gives the store. Takes no connection. */
+    boolean isRoutedToStore() {
+        return route.pool().equals(poolOfStore);
+    }
+
+    /**
+     * Whether the store cannot write, because a transaction of this thread holds the write lock of SQLite. A suspended
+     * transaction that may have written counts too, because the driver cannot tell whether it has.
+     */
+    boolean isLockedByThisThread() {
+        List<BoundConnection.Held> held = boundConnection.inTransactions();
+        return !held.isEmpty()
+                && inStore(this::hasSingleWriter)
+                && held.stream().anyMatch(each -> {
+                    JdbcTemplate own = on(each.holder().getConnection());
+                    return (each.isSuspendedWriter() || keepsWriteLock(own)) && routeCheck.test(own);
+                });
+    }
+
+    private boolean keepsWriteLock(JdbcTemplate caller) {
+        return caller.execute((Connection own) -> EmbeddedDatabaseCheck.keepsWriteLock(store.dialect(), own));
+    }
+
+    private static JdbcTemplate on(Connection connection) {
+        return new JdbcTemplate(new SingleConnectionDataSource(connection, true));
     }
 
     /** Sets what decides {@link #reachesStore}, for a data source that leads to several databases. */
@@ -74,8 +119,12 @@ public final class OutboxInserter {
 
     /** Writes and commits a row on the connection of this thread, whose transaction has ended. */
     void addAndCommit(OutboxRow row) {
-        jdbc.execute((Connection connection) -> {
-            add(new JdbcTemplate(new SingleConnectionDataSource(connection, true)), row);
+        addAndCommit(jdbc, row);
+    }
+
+    private void addAndCommit(JdbcTemplate caller, OutboxRow row) {
+        caller.execute((Connection connection) -> {
+            add(on(connection), row);
             return commit(connection);
         });
     }
@@ -95,14 +144,33 @@ public final class OutboxInserter {
     /**
      * Writes and commits a row if a plain call would overtake earlier rows of the same worker, or if a message would
      * wait for the lock of its own thread. Returns whether it did. A thread without a transaction calls this.
+     *
+     * @param holdsConnection whether the thread holds a connection of a pool, such as by JPA's open-in-view
      */
-    public boolean addBehindOthers(OutboxRow row) {
-        // Other changes are visible at once, and the caller may rely on that
-        if (!reachesStore() || !(hasOthers(row) || (row.message() != null && locksStore()))) {
+    public boolean addBehindOthers(OutboxRow row, CallerContext context, boolean holdsConnection) {
+        Connection left = context.isAfterCommit() ? boundConnection.leftFromEndedTransaction() : null;
+        JdbcTemplate caller = left == null ? jdbc : on(left);
+        // The listener cannot give up that lock: the store would then write, and a listener that still reads a result
+        // could never write again
+        boolean locksStore = left != null && keepsWriteLock(caller);
+        try {
+            // Other changes than messages are visible at once, and the caller may rely on that
+            boolean mustFollow = left == null && holdsConnection && hasOwnConnectionInstead()
+                    ? inStore(() -> store.query(own -> hasOthers(own, row)))
+                    : routeCheck.test(caller)
+                            && ((locksStore && row.message() != null) || callerFindsOthers(caller, row));
+            if (!mustFollow) {
+                return false;
+            }
+        } catch (DataAccessException | WorkersUnavailableException e) {
+            if (!context.isAfterCommit()) {
+                throw e;
+            }
+            log.debug("Cannot read the outbox; making the change of {} at once, so that it is not lost", row.name(), e);
             return false;
         }
-        if (locksStore() || (store.borrowsConnections() && boundConnection.isLeftFromCompletedTransaction())) {
-            addAndCommit(row); // a second connection could wait for this one
+        if (locksStore || (left != null && store.borrowsConnections() && !caller.execute(Connection::isReadOnly))) {
+            addAndCommit(caller, row); // a second connection could wait for this one
             return true;
         }
         try {
@@ -115,33 +183,37 @@ public final class OutboxInserter {
     }
 
     /**
-     * Whether this thread, as a listener after a transaction, still holds the write lock of SQLite. The listener cannot
-     * give up that lock: the store would then write, and a listener that still reads a result could never write again.
+     * Whether the store can spare this thread a second connection of the application's pool. Threads that hold the
+     * whole pool would wait for that connection in vain.
      */
-    private boolean locksStore() {
-        // Beside a resource of another transaction manager, the connection may belong to an open outer transaction
-        return boundConnection.isLeftFromCompletedTransaction()
-                && TransactionSynchronizationManager.getResourceMap().size() == 1
-                && jdbc.execute((Connection own) -> EmbeddedDatabaseCheck.keepsWriteLock(store.dialect(), own));
+    private boolean hasOwnConnectionInstead() {
+        return !boundConnection.isBound() && !store.borrowsConnections() && isRoutedToStore();
     }
 
-    private boolean hasOthers(OutboxRow row) {
+    private boolean callerFindsOthers(JdbcTemplate caller, OutboxRow row) {
+        return caller.execute((Connection connection) ->
+                hasOthers(new StoreJdbcTemplate(connection, this::qualify, WaitListener.NONE), row));
+    }
+
+    private boolean hasOthers(JdbcTemplate primary, OutboxRow row) {
         // A count would read the whole backlog of the worker. The order keeps the planner from scanning the table for a
         // first match
-        String select = qualify("SELECT kind FROM dispatch_outbox WHERE name = ? AND kind <= ?")
-                + store.dialect().orderByIndexDescending("name", "kind DESC, id DESC")
+        String select = "SELECT kind FROM dispatch_outbox WHERE name = ? AND kind <= ?"
+                + inStore(store::dialect).orderByIndexDescending("name", "kind DESC, id DESC")
                 + store.dialect().limit(1);
-        return jdbc.execute((Connection connection) -> {
-            JdbcTemplate primary = new StoreJdbcTemplate(connection, sql -> sql, WaitListener.NONE);
-            return primary.queryForList(
-                            select, String.class, row.name(), row.roster().kind())
-                    .contains(row.roster().kind());
-        });
+        return primary.queryForList(
+                        select, String.class, row.name(), row.roster().kind())
+                .contains(row.roster().kind());
     }
 
     private String qualify(String sql) {
+        return inStore(() -> store.qualify(sql));
+    }
+
+    /** Runs what may need a connection of the store. */
+    private static <T> T inStore(Supplier<T> task) {
         try {
-            return store.qualify(sql);
+            return task.get();
         } catch (StoreException e) {
             throw new WorkersUnavailableException(String.valueOf(e.getMessage()), e);
         }

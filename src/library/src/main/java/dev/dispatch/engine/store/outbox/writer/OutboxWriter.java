@@ -27,19 +27,30 @@ public final class OutboxWriter {
                 nanoTime);
     }
 
-    /** Writes a row in the present transaction; returns false if that is on another database. */
-    public boolean add(OutboxRow row) {
-        if (!outbox.boundConnection().isInTransaction() || !outbox.reachesStore()) {
-            return false;
-        }
-        if (outbox.boundConnection().hasTransactionEnded()) {
+    /** Whether the transaction of this thread can write to the outbox. */
+    public boolean isInTransaction() {
+        return outbox.boundConnection().isInTransaction() && outbox.reachesStore();
+    }
+
+    /** See {@link OutboxInserter#isLockedByThisThread}. */
+    public boolean isLockedByThisThread() {
+        return outbox.isLockedByThisThread();
+    }
+
+    /** See {@link OutboxInserter#isRoutedToStore}. */
+    public boolean isRoutedToStore() {
+        return outbox.isRoutedToStore();
+    }
+
+    /** Writes a row on the connection of a thread that {@link #isInTransaction}. */
+    public void add(OutboxRow row, CallerContext context) {
+        if (context == CallerContext.ENDED && outbox.boundConnection().hasTransactionEnded()) {
             outbox.addAndCommit(row);
             owners.wake(Set.of(row.workerId()), row.operation() == OutboxRow.Operation.ENLIST);
         } else {
             outbox.add(row);
-            AfterCommitActions.ofCurrentTransaction().wake(this, row);
+            AfterCommitActions.of(context).wake(this, row);
         }
-        return true;
     }
 
     void wake(Set<WorkerId> workers, boolean onlyEnlists) {
@@ -55,12 +66,14 @@ public final class OutboxWriter {
     }
 
     void commitLateRows() {
-        outbox.commit();
+        if (!outbox.boundConnection().belongsToOuterTransaction()) {
+            outbox.commit();
+        }
     }
 
     /** Like {@link OutboxInserter#addBehindOthers}, and wakes the owner if it has written the row. */
-    public boolean addBehindOthers(OutboxRow row) {
-        boolean isAdded = outbox.addBehindOthers(row);
+    public boolean addBehindOthers(OutboxRow row, CallerContext context, boolean holdsConnection) {
+        boolean isAdded = outbox.addBehindOthers(row, context, holdsConnection);
         if (isAdded) {
             owners.wake(Set.of(row.workerId()), false);
         }

@@ -48,6 +48,6 @@ class AfterCommitActionsTests {
     private void write(String name) {
         NewWorker worker = new NewWorker(name, new byte[] {'1'}, Deadline.planned(0, 1));
         OutboxRow row = new OutboxRow(1, new RosterId("jobs", 0), OutboxRow.Operation.ENLIST, 1, name, worker, null);
-        AfterCommitActions.ofCurrentTransaction().wake(writer, row);
+        AfterCommitActions.of(CallerContext.WRITING).wake(writer, row);
     }
 }

@@ -2,19 +2,25 @@ package dev.dispatch.engine.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
+import dev.dispatch.engine.store.outbox.writer.TransactionTracker;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.TestWorkers;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.WorkerQuery;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,17 +29,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-class RollbackCheckTests {
+/** The texts of refusals, and corner cases. {@code CallerContextTests} has the whole table. */
+class CallerRulesTests {
     record Deposit(@Nullable String idempotencyKey) implements WorkerMessage<Integer> {}
 
     final class AccountWorker implements Receiver<Integer, Deposit> {
@@ -61,6 +70,7 @@ class RollbackCheckTests {
 
     @BeforeEach
     void enlist() {
+        new TransactionTracker(new DefaultListableBeanFactory()).postProcessBeforeInitialization(manager, "manager");
         accounts.enlist(Map.of("Ada", 0, "Bob", 0));
     }
 
@@ -69,10 +79,19 @@ class RollbackCheckTests {
                 change("enlist", "enlist", workers -> workers.enlist("Eve", 1)),
                 change("enlist", "enlist", workers -> workers.enlist(Map.of("Eve", 1))),
                 change("put", "put", workers -> workers.put("Ada", 1)),
-                change("update", "send", workers -> workers.update("Ada", balance -> 1)),
+                change(
+                        "update",
+                        "send with a Receiver, or onCommit().put",
+                        workers -> workers.update("Ada", balance -> 1)),
                 change("send", "send", workers -> workers.send("Ada", new Deposit("key"))),
                 change("run", "run", workers -> workers.run("Ada")),
-                change("terminate", "terminate", workers -> workers.terminate("Ada")));
+                change("pause", "pause", workers -> workers.pause("Ada")),
+                change("resume", "resume", workers -> workers.resume("Ada")),
+                change("terminate", "terminate", workers -> workers.terminate("Ada")),
+                change(
+                        "terminateAll",
+                        "terminate for each worker that page finds",
+                        workers -> workers.terminateAll(WorkerQuery.all())));
     }
 
     private static Arguments change(String method, String deferred, Consumer<Workers<Integer>> change) {
@@ -94,43 +113,6 @@ class RollbackCheckTests {
     }
 
     @Test
-    void changeThatMustSurviveARollbackSuspendsTheTransaction() {
-        new TransactionTemplate(manager).executeWithoutResult(status -> {
-            in(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, () -> accounts.put("Ada", 1));
-            status.setRollbackOnly();
-        });
-
-        assertThat(balance("Ada")).isOne();
-    }
-
-    @Test
-    void readOnlyTransactionRefusesNothing() {
-        TransactionTemplate reading = new TransactionTemplate(manager);
-        reading.setReadOnly(true);
-
-        reading.executeWithoutResult(status -> accounts.put("Ada", 1));
-
-        assertThat(balance("Ada")).isOne();
-    }
-
-    @Test
-    void callbacksAfterTheCommitMayChangeWorkers() {
-        with(new TransactionSynchronization() {
-            @Override
-            public void afterCommit() {
-                accounts.put("Ada", 1);
-            }
-
-            @Override
-            public void afterCompletion(int status) {
-                accounts.put("Bob", 1);
-            }
-        });
-
-        assertThat(accounts.stream().map(Status::state)).containsExactly(1, 1);
-    }
-
-    @Test
     void callbackBeforeTheCommitIsRefused() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> with(new TransactionSynchronization() {
@@ -143,23 +125,6 @@ class RollbackCheckTests {
     }
 
     @Test
-    void serviceThatJoinsTheEndedTransactionMayChangeWorkers() {
-        with(new TransactionSynchronization() {
-            @Override
-            public void afterCommit() {
-                service(TransactionDefinition.PROPAGATION_REQUIRED, () -> accounts.put("Ada", 1));
-            }
-
-            @Override
-            public void afterCompletion(int status) {
-                service(TransactionDefinition.PROPAGATION_REQUIRED, () -> accounts.put("Bob", 1));
-            }
-        });
-
-        assertThat(accounts.stream().map(Status::state)).containsExactly(1, 1);
-    }
-
-    @Test
     void newTransactionOfACallbackIsRefused() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> with(new TransactionSynchronization() {
@@ -169,6 +134,20 @@ class RollbackCheckTests {
                     }
                 }))
                 .withMessageStartingWith("put of test is not allowed");
+    }
+
+    /** Spring tells its listeners of no end then. */
+    @Test
+    void transactionThatFailsBeforeItsCommitIsNotTakenForALaterOne() {
+        assertThatThrownBy(() -> with(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean readOnly) {
+                        throw new TransactionSystemException("Refused");
+                    }
+                }))
+                .hasMessage("Refused");
+
+        assertThat(CurrentTransaction.resources()).containsExactly(Map.of());
     }
 
     @Test
@@ -193,6 +172,33 @@ class RollbackCheckTests {
         accounts.pass(Duration.ZERO);
 
         assertThat(accounts.find("Ada").orElseThrow().lastFailure()).contains("use afterTurn(turn).put");
+    }
+
+    @Test
+    void fanOutThatIsTooLargeForATurnGoesOnAsItsErrorSays() {
+        int wanted = 10_001;
+        AtomicInteger step = new AtomicInteger(wanted);
+        TestWorkers<Integer> senders = new TestWorkers<>(
+                (done, turn) -> {
+                    int next = Math.min(wanted, done + step.get());
+                    IntStream.range(done, next)
+                            .forEach(number -> accounts.afterTurn(turn).enlist("Customer " + number, 0));
+                    if (next < wanted) {
+                        turn.next(Duration.ZERO);
+                    }
+                    return next;
+                },
+                Integer.class,
+                accounts);
+        senders.enlist("Newsletter", 0);
+        senders.pass(Duration.ZERO);
+        assertThat(senders.find("Newsletter").orElseThrow().lastFailure())
+                .contains("return a state that says where to go on, and call turn.next(Duration.ZERO)");
+
+        step.set(10_000);
+        senders.pass(Duration.ofMinutes(1));
+
+        assertThat(accounts.count(WorkerQuery.all().nameContains("Customer"))).isEqualTo(wanted);
     }
 
     private void with(TransactionSynchronization callback) {
