@@ -8,7 +8,6 @@ import dev.dispatch.engine.console.Authorities;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Recurring;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -28,13 +27,6 @@ class ReleasedSettingsTests {
     private static final String ALL_JOBS = "dispatch.workers.recurring.";
     private static final String ONE_JOB = "dispatch.recurring.report.";
 
-    /** The changelog has a step for each. The bind address follows from the discovery. */
-    private static final Map<String, String> CHANGED_DEFAULTS = Map.of(
-            "dispatch.cluster.discovery", "database",
-            "dispatch.bind-address", "0.0.0.0",
-            "dispatch.store.acknowledge", "stored",
-            "dispatch.workers.devices.await-store", "true");
-
     static class Jobs {
         @Recurring(name = "report", every = "24h")
         void report() {}
@@ -46,8 +38,7 @@ class ReleasedSettingsTests {
     @ParameterizedTest
     @CsvFileSource(resources = Baseline.FOLDER + "settings.txt", delimiter = '|', numLinesToSkip = 1)
     void releasedSettingKeepsNameAndDefault(String name, @Nullable String byDefault, String other) {
-        String present = CHANGED_DEFAULTS.getOrDefault(name, byDefault);
-        application.run(context -> assertValue(context, name, present));
+        application.run(context -> assertValue(context, name, byDefault));
         application.withPropertyValues(name + "=" + other).run(context -> assertValue(context, name, other));
     }
 

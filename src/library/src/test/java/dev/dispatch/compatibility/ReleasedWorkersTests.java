@@ -123,7 +123,8 @@ class ReleasedWorkersTests {
         "POSTGRESQL | 5d735c8a",
         "POSTGRESQL | 9ad7f5fa",
         "POSTGRESQL | a7887636",
-        "POSTGRESQL | fcaee9ec"
+        "POSTGRESQL | fcaee9ec",
+        "POSTGRESQL | 485ce47b"
     })
     void storeOpensWholeWithItsMessagesKeysAndJob(TestDatabase database, String commit) throws IOException {
         assertAccountsOpenWhole(database, commit + "/workers", (api, sql) -> {});
