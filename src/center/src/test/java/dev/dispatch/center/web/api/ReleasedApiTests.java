@@ -8,7 +8,6 @@ import dev.dispatch.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,17 +20,10 @@ import tools.jackson.databind.json.JsonMapper;
 @CenterTest
 @Slow
 class ReleasedApiTests {
-    private static final Path RELEASED = Path.of("src/center/src/test/resources/released/fcaee9ec");
+    private static final Path RELEASED = Path.of("src/center/src/test/resources/released/485ce47b");
 
     /** Texts for people, and the address of the server. */
     private static final Set<String> IGNORED = Set.of("info", "servers", "tags", "summary", "description", "example");
-
-    /** The metrics of the patrol's beat, which the library does not have. */
-    private static final List<String> REMOVED_METRICS =
-            List.of("# TYPE dispatch_beats_seconds summary", "# TYPE dispatch_beats_seconds_max gauge");
-
-    /** A center no longer tells the moves after a split from other ones. Programs only read this value. */
-    private static final String REMOVED_REASON = "/components/schemas/Takeover/properties/reason/enum: \"MERGE\"";
 
     private final Visitor program;
     private final JsonNode present;
@@ -43,7 +35,7 @@ class ReleasedApiTests {
 
     @Test
     void releasedCallsAndFieldsRemain() {
-        assertThat(missing("", released(), present)).containsExactly(REMOVED_REASON);
+        assertThat(missing("", released(), present)).isEmpty();
     }
 
     @Test
@@ -56,9 +48,9 @@ class ReleasedApiTests {
         System.gc(); // some metrics appear with the first collection
 
         String metrics = program.get("/actuator/prometheus").body();
-        List<String> kept = new ArrayList<>(Files.readAllLines(RELEASED.resolve("metrics.txt")));
-        kept.removeAll(REMOVED_METRICS);
-        assertThat(metrics.lines()).containsAll(kept).contains("dispatch_centers 1.0");
+        assertThat(metrics.lines())
+                .containsAll(Files.readAllLines(RELEASED.resolve("metrics.txt")))
+                .contains("dispatch_centers 1.0");
         assertThat(metrics)
                 .contains("{outcome=\"won\"}", "{outcome=\"lost\"}", "{outcome=\"rested\"}")
                 .contains("{reason=\"leave\"}", "{reason=\"rebalance\"}", "{le=\"0.1\"}");
