@@ -19,7 +19,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What any version has stored is imported whole. Each folder has the file that its commit left after a graceful stop.
+ * What the versions up to fcaee9ec have stored is imported whole. Each folder has the file that its commit left after a
+ * graceful stop. {@link ReleasedHeroWorkersTests} opens the later format.
  */
 @ParameterizedClass
 @DatabaseSource({

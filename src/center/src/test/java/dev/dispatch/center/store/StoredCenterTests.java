@@ -35,7 +35,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.ResolvableType;
 
-/** Whole centers on a store of the last release. Their heroes are immortal. */
+/** Whole centers on the stores of earlier versions. Their heroes are immortal. */
 @Slow
 @ExtendWith(OutputCaptureExtension.class)
 class StoredCenterTests {

@@ -55,7 +55,7 @@ record TestStore(String url) {
         return this;
     }
 
-    /** The tables of the last release, without heroes. Its only run has the number 1. */
+    /** The tables of fcaee9ec, without heroes. Its only run has the number 1. */
     static TestStore withoutHeroes(String database, Path folder) throws IOException {
         TestStore store = released("fcaee9ec", database, folder);
         store.sql().execute("DELETE FROM heroes");
