@@ -19,7 +19,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Routes of the {@link ScaleApplication} that call {@link Workers}. The last release lacks some of these methods. */
+/** Routes of the {@link ScaleApplication} that call {@link Workers}. */
 @RestController
 public class Operations {
     private static final int PAGE = 50;

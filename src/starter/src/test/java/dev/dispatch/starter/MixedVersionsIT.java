@@ -24,7 +24,6 @@ import org.springframework.web.client.RestClient;
 class MixedVersionsIT {
     private static final String WAITS = "This instance takes no turns and no changes";
     private static final String ACTS = "This instance takes turns and changes";
-    private static final String RELEASE_IS_REFUSED = "The protocol of this version is";
     private static final String MEETS = "--dispatch.cluster.discovery=database";
     private static final String LIST = "SELECT epoch, voters FROM dispatch_cluster";
 
@@ -54,55 +53,63 @@ class MixedVersionsIT {
     }
 
     @Test
-    void todaysVersionRunsNothingBesideTheReleasedOneAndOpensItsStoreAfterTheStop() throws Exception {
+    void neitherVersionRunsBesideTheOtherAndTodaysHasAllDataAfterTheFullStop() throws Exception {
         Path starter = Builds.releasedStarter(folder);
         Program released = start(starter, releasedPorts);
         released.awaitOutput(LedgerApplication.READY);
         book(releasedPorts, "before");
-        Map<String, Object> list = sql.queryForMap(LIST);
 
-        // On the network
-        assertThat(start(Host.JAR, todaysPorts, MEETS).awaitExit(1))
-                .containsOnlyOnce("another protocol")
-                .contains(
-                        "The instance at [127.0.0.1]:%d runs a version of Dispatch".formatted(releasedPorts),
-                        "stop all instances of that version first")
-                .doesNotContain("\tat ");
-
-        // Only in the store
-        Program today = start(Host.JAR, todaysPorts);
-        today.awaitOutput(WAITS);
-        awaitTurns();
-        book(releasedPorts, "beside");
-        assertThat(today.output().lines().filter(line -> line.matches(".* (WARN|ERROR) .*This instance.*")))
-                .singleElement()
-                .asString()
-                .contains(
-                        "a version of Dispatch with another protocol uses this store at",
-                        "(127.0.0.1:%d). Stop all instances of that version first".formatted(releasedPorts));
-        assertThat(today.output()).doesNotContain(ACTS, "ERROR");
-        assertThat(sql.queryForMap(LIST)).isEqualTo(list);
+        assertRefusedOnTheNetwork(Host.JAR, todaysPorts, releasedPorts);
+        Program today = startBesideInTheStore(Host.JAR, todaysPorts, releasedPorts, "beside");
 
         released.stop();
         today.awaitOutput(ACTS);
         today.awaitOutput(LedgerApplication.READY);
         book(todaysPorts, "after");
 
-        assertReleasedVersionDoesNoHarm(starter);
+        assertRefusedOnTheNetwork(starter, releasedPorts, todaysPorts);
+        startBesideInTheStore(starter, releasedPorts, todaysPorts, "last");
+
         await().untilAsserted(() -> assertThat(sql.queryForObject("SELECT state FROM dispatch_workers", String.class))
                 .contains("[\"before\",\"beside\",\"after\",\"last\"]"));
     }
 
-    private void assertReleasedVersionDoesNoHarm(Path starter) throws IOException, InterruptedException {
+    /** An instance that finds the running version on the network ends its start with one line. */
+    private void assertRefusedOnTheNetwork(Path starter, int ports, int runningPorts)
+            throws IOException, InterruptedException {
         Map<String, Object> list = sql.queryForMap(LIST);
-        assertThat(start(starter, releasedPorts, MEETS).awaitExit(1)).contains(RELEASE_IS_REFUSED);
 
-        Program released = start(starter, releasedPorts);
-        released.awaitOutput(RELEASE_IS_REFUSED);
-        awaitTurns();
-        book(todaysPorts, "last");
-        assertThat(released.output()).doesNotContain(ACTS);
+        assertThat(start(starter, ports, MEETS).awaitExit(1))
+                .containsOnlyOnce("another protocol")
+                .contains(
+                        "The instance at [127.0.0.1]:%d runs a version of Dispatch".formatted(runningPorts),
+                        "stop all instances of that version first")
+                .doesNotContain(ACTS, "\tat ");
         assertThat(sql.queryForMap(LIST)).isEqualTo(list);
+    }
+
+    /**
+     * Starts an instance that finds the running version only in the store. Checks that the instance says so in one line
+     * and waits, while the running version takes turns and books the entry.
+     */
+    private Program startBesideInTheStore(Path starter, int ports, int runningPorts, String entry)
+            throws IOException, InterruptedException {
+        Map<String, Object> list = sql.queryForMap(LIST);
+
+        Program waiting = start(starter, ports);
+        waiting.awaitOutput(WAITS);
+        awaitTurns();
+        book(runningPorts, entry);
+
+        assertThat(waiting.output().lines().filter(line -> line.matches(".* (WARN|ERROR) .*This instance.*")))
+                .singleElement()
+                .asString()
+                .contains(
+                        "a version of Dispatch with another protocol uses this store at",
+                        "(127.0.0.1:%d). Stop all instances of that version first".formatted(runningPorts));
+        assertThat(waiting.output()).doesNotContain(ACTS, "ERROR");
+        assertThat(sql.queryForMap(LIST)).isEqualTo(list);
+        return waiting;
     }
 
     private void awaitTurns() {

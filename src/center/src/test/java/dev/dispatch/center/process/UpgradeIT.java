@@ -8,6 +8,7 @@ import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +31,7 @@ class UpgradeIT {
     private static final String[] CITIES = {"Gotham", "Metropolis", "Capitol"};
     private static final int HEROES = 500;
     private static final Duration INTERVAL = Duration.ofMillis(500);
+    private static final Duration START = Duration.ofSeconds(150);
     private static final TurnRules RULES = new TurnRules(INTERVAL, 0.25, 0.5, 0, 40);
 
     @RegisterExtension
@@ -95,31 +97,21 @@ class UpgradeIT {
         Path released = CenterProcess.buildReleased();
         start(released, "Gotham");
         enlist();
-        underLoad("Before", () -> {
-            String remedy = "stop all centers of that version first";
-            assertThat(refusalOnTheNetwork(TODAY))
-                    .contains(
-                            "The center at [127.0.0.1]:%d runs a version of Dispatch with another protocol"
-                                    .formatted(cluster.firstMemberPort()),
-                            remedy);
-            assertThat(refusalInTheStore(TODAY)).contains("A version of Dispatch with another protocol uses", remedy);
-        });
+        underLoad("Before", () -> assertRunsNothingBesideTheCluster(TODAY));
 
         HeroSnapshot beforeUpgrade = apis.get(0).census();
         stopAll();
         start(TODAY, "Gotham");
         assertNothingLost();
         apis.get(0).census().assertNothingLostSince(beforeUpgrade, INTERVAL);
-        underLoad(
-                "After",
-                () -> assertThat(refusalOnTheNetwork(released))
-                        .contains("all centers of a cluster must have the same"));
+        underLoad("After", () -> assertRunsNothingBesideTheCluster(released));
+    }
 
-        // The way back leads to the moment of the upgrade
-        stopAll();
-        start(released, "Gotham");
-        assertThat(apis.get(0).census().heroes())
-                .containsOnlyKeys(beforeUpgrade.heroes().keySet());
+    private void assertRunsNothingBesideTheCluster(Path project) {
+        assertRefusedOnTheNetwork(project);
+        assertWaitsInTheStore(project);
+        cluster.apis(centers);
+        assertThat(centers).extracting(CenterProcess::output).noneMatch(log -> log.contains("\tat "));
     }
 
     private void useSqlite() {
@@ -158,37 +150,54 @@ class UpgradeIT {
         apis.clear();
     }
 
-    /** Starts a center with a store of its own, because it would else notice the other version in the store first. */
-    private String refusalOnTheNetwork(Path project) {
+    /** The center gets a store of its own, so that it can notice the other version only on the network. */
+    private void assertRefusedOnTheNetwork(Path project) {
         Map<String, String> settings = Map.of(
                 "CITY_NAME", "Capitol",
                 "PORT", "0",
                 "DISPATCH_STORE", "sqlite",
                 "DISPATCH_STORE_URL", "",
                 "DISPATCH_STORE_FILE", folder.resolve(UUID.randomUUID() + ".db").toString());
-        return refusal(cluster.startIn(project, "bin/center", settings));
+        CenterProcess center = cluster.startIn(project, "bin/center", settings);
+
+        await().atMost(START).until(() -> !center.output().isEmpty());
+        assertThat(center.exitStatus()).as(center.output()).isEqualTo(1);
+        assertThat(center.output())
+                .hasLineCount(1)
+                .contains(
+                        "The center at [127.0.0.1]:%d runs a version of Dispatch with another protocol"
+                                .formatted(cluster.firstMemberPort()),
+                        "stop all centers of that version first");
     }
 
-    /** Starts a center beyond the ports at which the centers look for each other. */
-    private String refusalInTheStore(Path project) {
+    /** The center listens beyond the ports at which the centers look for each other, so it shares only their store. */
+    private void assertWaitsInTheStore(Path project) {
         int port = IntStream.generate(FreePorts::first)
                 .filter(first -> Math.abs(first - cluster.firstMemberPort()) > 200)
                 .findFirst()
                 .orElseThrow();
-        return refusal(cluster.startIn(
+        CenterProcess center = cluster.startIn(
                 project,
                 "bin/center",
-                Map.of("CITY_NAME", "Capitol", "DISPATCH_CLUSTER_PORT", "" + port, "PORT", "" + (port + 1))));
-    }
+                Map.of("CITY_NAME", "Capitol", "DISPATCH_CLUSTER_PORT", "" + port, "PORT", "" + (port + 1)));
+        CenterApi api = new CenterApi(URI.create("http://localhost:" + (port + 1)));
 
-    /** Returns the only line that a refused center logs. */
-    private String refusal(CenterProcess center) {
-        await().atMost(Duration.ofSeconds(150)).until(() -> !center.output().isEmpty());
-        assertThat(center.exitStatus()).as(center.output()).isEqualTo(1);
-        assertThat(center.output()).hasLineCount(1);
-        cluster.apis(centers);
-        assertThat(centers).extracting(CenterProcess::output).noneMatch(log -> log.contains("\tat "));
-        return center.output();
+        await().atMost(START).until(() -> center.output().contains("another protocol"));
+        // The web server starts after that warning
+        await().atMost(START).untilAsserted(() -> api.send("GET", "/readyz"));
+        assertThat(api.send("POST", "/api/heroes", "{}").statusCode()).isEqualTo(503);
+        assertThat(api.metric("dispatch_heroes")).isZero();
+        assertThat(api.isReady()).isFalse();
+        assertThat(center.output().lines().filter(line -> line.matches(".* (WARN|ERROR) .*")))
+                .singleElement()
+                .asString()
+                .contains(
+                        "takes no turns and no changes: a version of Dispatch with another protocol uses this store",
+                        "(127.0.0.1:%d). Stop all".formatted(cluster.firstMemberPort()));
+
+        // Otherwise it would take the heroes over at the full stop
+        center.terminate();
+        assertThat(center.exitStatus()).as(center.output()).isIn(0, 143);
     }
 
     private void underLoad(String prefix, Runnable change) {

@@ -58,7 +58,7 @@ public final class MemberConfig {
     public static final String PROTOCOL_VERSION = "The protocol of this version";
 
     /** Incremented by a version whose applications cannot share a cluster with older ones. */
-    public static final int PROTOCOL = 7;
+    public static final int PROTOCOL = 8;
 
     public static final int PARTITIONS = 53;
 
