@@ -30,7 +30,9 @@ class ReleasedProgramIT {
             new Application("com.example.post.Post", "The post office is open", Builds.TEST_LIBRARIES);
     private static final Application AUCTION =
             new Application("com.example.auction.Auction", "The auction is open", Builds.TEST_LIBRARIES);
-    private static final Path SOURCES = Path.of("src/starter/src/test/resources/released/fcaee9ec");
+    private static final Application SHOP =
+            new Application("com.example.shop.Shop", "The shop is open", Builds.TEST_LIBRARIES);
+    private static final Path SOURCES = Path.of("src/starter/src/test/resources/released/485ce47b");
 
     private final Path folder;
     private final Path released;
@@ -84,6 +86,17 @@ class ReleasedProgramIT {
 
         assertThat(run(AUCTION, released)).contains(atEachStart).contains("Watched 100 bids");
         assertThat(run(AUCTION, Host.JAR)).contains(atEachStart).contains("Watched 200 bids");
+    }
+
+    @Test
+    void shopContinuesAfterAFullStop() throws Exception {
+        compile(SHOP);
+        String report = "largest [Order 1, Order 3] of 3, waiting [Order 4], ended [Order 5]";
+        List<String> atEachStart =
+                List.of("Tested " + report, "Orders " + report, "The only instance has all orders: true");
+
+        assertThat(run(SHOP, released)).contains(atEachStart).contains("Found 0 orders");
+        assertThat(run(SHOP, Host.JAR)).contains(atEachStart).contains("Found 4 orders");
     }
 
     @Test
