@@ -15,16 +15,21 @@ import org.springframework.web.client.RestClient;
  */
 final class StoredApplication implements AutoCloseable {
     private final int httpPort = FreePorts.first();
-    private final String database = PostgresqlServer.shared().createDatabase();
     private final List<Program> programs = new ArrayList<>();
     private final Path folder;
     private final String classPath;
     private final String mainClass;
+    private final String database;
 
     StoredApplication(Path folder, String classPath, String mainClass) {
+        this(folder, classPath, mainClass, PostgresqlServer.shared());
+    }
+
+    StoredApplication(Path folder, String classPath, String mainClass, PostgresqlServer server) {
         this.folder = folder;
         this.classPath = classPath;
         this.mainClass = mainClass;
+        this.database = server.createDatabase();
     }
 
     /** Returns when the application has started. Its runners may still run. */
