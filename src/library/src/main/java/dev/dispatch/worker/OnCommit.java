@@ -8,8 +8,9 @@ package dev.dispatch.worker;
  * <p>A change survives any crash, and takes effect some milliseconds after the commit. For that, the transaction must
  * be on the database of the store. In any other one, and with JTA, a method throws an {@link IllegalStateException}.
  *
- * <p>Without a store, and in a Spring test, a callback makes the change after the commit instead. If that change fails,
- * Dispatch only logs the failure. Callbacks of different transactions can overtake each other.
+ * <p>Without a store, a callback makes the change after the commit. So it does in a Spring test whose transaction
+ * cannot reach the outbox. If that change fails, Dispatch only logs the failure. Callbacks of different transactions
+ * can overtake each other.
  *
  * <p>Without a transaction, a change is made at once; if earlier ones of its name still wait, it follows them. Dispatch
  * cannot see a reactive transaction. So if the application has a reactive transaction manager, a method throws an
@@ -33,8 +34,8 @@ package dev.dispatch.worker;
  * <p>In a post-commit listener of Hibernate, in {@code afterCommit()} of a synchronization, and in a method that joins
  * the ended transaction, a change gets a commit of its own. So a crash between the two commits loses it.
  *
- * <p>Dispatch sees a new transaction inside a listener only if its manager is a bean. Otherwise it refuses nothing in
- * that transaction.
+ * <p>If a listener begins a transaction with a manager that is no bean, Dispatch cannot see that transaction, and
+ * refuses nothing in it.
  *
  * <p>A {@code @TransactionalEventListener} still holds the connection after the commit. On SQLite without JPA, it also
  * holds the write lock, because the driver begins the next transaction at once.
@@ -79,9 +80,8 @@ public interface OnCommit<S> {
      * does not wait until the message is handled.
      *
      * <p>A full mailbox never refuses the message. The message waits for room, and so do later changes of that name,
-     * unless one of them is a {@link #terminate}. The message exceeds {@code max-messages} instead if a {@link #resume}
-     * waits behind it, because a paused worker makes no room. So does a message that is sent at once or by a callback,
-     * because it has no place to wait.
+     * unless one of them is a {@link #terminate}. A message does not wait if a {@link #resume} follows it while its
+     * worker is paused, or if it is sent at once or by a callback. The mailbox then exceeds {@code max-messages}.
      *
      * <p>A mailbox can also exceed that limit for a while after a failover or a network split.
      */

@@ -24,11 +24,11 @@ import java.util.stream.Stream;
  * except in a listener after a commit. The setting {@code dispatch.store.acknowledge} chooses other rules.
  *
  * <p>In a writing transaction, each method that changes workers throws an {@link IllegalStateException}, because its
- * change would stay after a rollback. Use {@link #onCommit} there. It does not throw in a listener after the commit, or
- * in a transactional test of Spring.
+ * change would stay after a rollback. Use {@link #onCommit} there. These methods do not throw in a listener after the
+ * commit, or in a transactional test of Spring.
  *
  * <p>A method that waits for the store also throws that exception if its own thread blocks the store: by the write lock
- * of SQLite, or by the only connection of a pool. Both refusals change nothing.
+ * of SQLite, or by the only connection of a pool. A refusal changes nothing.
  *
  * <p>A method throws an {@link IllegalArgumentException}, and changes nothing, if a new name is invalid, or if a state
  * or message is too large or would not come back equal from JSON.

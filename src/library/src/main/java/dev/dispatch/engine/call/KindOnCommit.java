@@ -1,6 +1,7 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.call.CallerRules.Caller;
+import dev.dispatch.engine.model.value.NewWorker;
 import dev.dispatch.engine.model.value.OutboxRow;
 import dev.dispatch.engine.store.outbox.writer.AfterCommitActions;
 import dev.dispatch.engine.store.outbox.writer.OutboxWriter;
@@ -58,8 +59,8 @@ final class KindOnCommit<S> extends DeferredChanges<S> {
         AfterCommitActions.of(caller.context()).add(row, isPausedNext -> {
             try {
                 // A new worker would take a turn between two plain calls
-                boolean enlistsPaused = isPausedNext && row.worker() != null && row.message() == null;
-                if (!enlistsPaused || !workers.enlistPaused(row.worker())) {
+                NewWorker paused = isPausedNext && row.message() == null ? row.worker() : null;
+                if (paused == null || !workers.enlistPaused(paused)) {
                     plainCall.run();
                 }
             } catch (RuntimeException e) {

@@ -301,14 +301,14 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public void erase(String name) {
         WorkerId worker = new WorkerId(new RosterId(kind.name(), rosters.key(encoder.checkLookup(name))), name);
-        rules.run(Operation.ERASE, _ -> erase(worker));
+        rules.run(Operation.ERASE, _ -> eraseInSteps(worker));
     }
 
     /**
      * The command and its save do most of the work, as one atomic change. The steps around them do what would take too
      * long for a save, or lies outside the roster. Each step is idempotent, so a retry completes a failed call.
      */
-    private void erase(WorkerId worker) {
+    private void eraseInSteps(WorkerId worker) {
         String name = worker.name();
         try {
             List<UUID> followUps = rosters.dropWaitingChanges(worker);

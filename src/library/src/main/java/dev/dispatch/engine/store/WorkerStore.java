@@ -78,7 +78,7 @@ public final class WorkerStore {
     private final PauseTable pauses;
     private final @Nullable OutboxInserter outbox;
 
-    /** A database that does not answer is a server, and so lasts. */
+    /** True until the store answers, because only a server can be unreachable, and a server keeps its data. */
     private volatile boolean isLasting = true;
 
     private volatile Kinds kinds = new Kinds(Map.of(), Map.of(), Map.of());

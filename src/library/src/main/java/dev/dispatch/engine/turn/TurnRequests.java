@@ -50,7 +50,7 @@ final class TurnRequests {
                 + (row.message() == null ? 0 : row.message().body().length);
         if (followUps.size() == MAX_FOLLOW_UPS || bytes > MAX_FOLLOW_UP_BYTES) {
             throw new IllegalStateException(
-                    "afterTurn takes at most %d changes and %d MB in one turn. Stop before that limit, return a state that says where to go on, and call turn.next(Duration.ZERO); the method turn then makes the next changes"
+                    "afterTurn takes at most %d changes and %d MB in one turn. Make fewer changes, save your position in the state or in a table, and call turn.next(Duration.ZERO). Make the remaining changes in that next turn"
                             .formatted(MAX_FOLLOW_UPS, MAX_FOLLOW_UP_BYTES >> 20));
         }
         followUps.add(row);

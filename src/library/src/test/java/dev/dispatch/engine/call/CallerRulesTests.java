@@ -193,7 +193,7 @@ class CallerRulesTests {
         senders.enlist("Newsletter", 0);
         senders.pass(Duration.ZERO);
         assertThat(senders.find("Newsletter").orElseThrow().lastFailure())
-                .contains("return a state that says where to go on, and call turn.next(Duration.ZERO)");
+                .contains("save your position in the state or in a table, and call turn.next(Duration.ZERO)");
 
         step.set(10_000);
         senders.pass(Duration.ofMinutes(1));

@@ -1,6 +1,7 @@
 package dev.dispatch.functional.transactions;
 
 import static dev.dispatch.fixtures.DispatchExtension.workers;
+import static java.util.stream.Collectors.partitioningBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.dispatch.fixtures.DispatchExtension;
 import dev.dispatch.fixtures.TestDatabase;
 import dev.dispatch.functional.transactions.CallerOperation.Column;
+import dev.dispatch.functional.transactions.Shop.Append;
 import dev.dispatch.functional.transactions.Shop.Note;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Turn;
@@ -99,15 +101,29 @@ class CallerContextTests {
                 .toList();
         prepare(shop, visit, operations);
         Map<String, Throwable> failures = new ConcurrentHashMap<>();
-        Consumer<@Nullable Turn> tryAll = turn -> place.enter(shop, commits, () -> {
-            for (CallerOperation each : operations) {
-                Throwable failure = catchThrowable(() -> each.action().run(shop.notes, turn, each.worker(visit)));
-                Optional.ofNullable(failure).ifPresent(thrown -> failures.put(each.name(), thrown));
-            }
-        });
+        // In a listener, erase gives up the lock of SQLite, which the others must meet
+        Map<Boolean, List<CallerOperation>> groups =
+                operations.stream().collect(partitioningBy(each -> each.name().equals("erase")));
+        Consumer<@Nullable Turn> tryAll =
+                turn -> List.of(groups.getOrDefault(true, List.of()), groups.getOrDefault(false, List.of()))
+                        .forEach(group -> place.enter(shop, commits, () -> {
+                            for (CallerOperation each : group) {
+                                Throwable failure = catchThrowable(() -> {
+                                    each.action().run(shop.notes, turn, each.worker(visit));
+                                    if (each.column() == Column.ON_COMMIT
+                                            && place.cell(3).equals("deferred")
+                                            && place.variant == Shop.Variant.USUAL) {
+                                        assertThat(shop.outbox())
+                                                .as("in the transaction")
+                                                .contains(each.worker(visit));
+                                    }
+                                });
+                                Optional.ofNullable(failure).ifPresent(thrown -> failures.put(each.name(), thrown));
+                            }
+                        }));
 
         if (isInTurn) {
-            shop.inTurn(visit + "caller", commits, tryAll::accept);
+            shop.inTurn(visit + "caller", commits, tryAll);
         } else {
             tryAll.accept(null);
         }
@@ -120,7 +136,7 @@ class CallerContextTests {
             expected.put(each.worker(visit), takesEffect ? each.after() : each.before());
         }
         // A change that is wrongly under way is either still in the outbox, or in memory
-        await().until(shop::hasEmptyOutbox);
+        await().until(shop::outbox, List::isEmpty);
         await().untilAsserted(() -> {
             assertThat(expected)
                     .allSatisfy((name, row) ->
@@ -130,6 +146,14 @@ class CallerContextTests {
                             .as("%s in the store", name)
                             .isEqualTo(row));
         });
+        // A call follows all messages that still wait in a mailbox
+        operations.stream()
+                .filter(each -> each.after().endsWith("+"))
+                .map(each -> each.worker(visit))
+                .forEach(name -> assertThat(
+                                shop.notes.call(name, new Append(null)).text())
+                        .as(name)
+                        .isEqualTo(expected.get(name) + "+"));
     }
 
     private static void prepare(Shop shop, String visit, List<CallerOperation> operations) {
@@ -155,10 +179,8 @@ class CallerContextTests {
             case ON_COMMIT -> place.cell(3);
             case AFTER_TURN -> "deferred";
         };
-        boolean needsLock = operation.column() != Column.READ
-                && verdict.equals("runs")
-                && (!place.isListener() || operation.name().equals("erase"));
-        return needsLock && shop.isSqlite() && place.locksSqlite(shop) ? "refused" : verdict;
+        boolean needsLock = operation.column() != Column.READ && verdict.equals("runs");
+        return needsLock && shop.isSqlite() && place.locksSqlite() ? "refused" : verdict;
     }
 
     private static void checkRefusal(

@@ -6,6 +6,7 @@ import static dev.dispatch.functional.transactions.CallerOperation.Column.ON_COM
 import static dev.dispatch.functional.transactions.CallerOperation.Column.PLAIN;
 import static dev.dispatch.functional.transactions.CallerOperation.Column.READ;
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.functional.transactions.Shop.Append;
 import dev.dispatch.functional.transactions.Shop.Note;
@@ -44,7 +45,9 @@ record CallerOperation(String name, Column column, String before, String after, 
                     read("find", Workers::find),
                     read("findEnded", (notes, name) -> notes.findEnded(name + " never")),
                     read("watch", (notes, name) -> notes.watch(name, _ -> {}).close()),
-                    read("stream", (notes, _) -> notes.stream().findAny()),
+                    read(
+                            "stream",
+                            (notes, _) -> assertThat(notes.stream().findAny()).isPresent()),
                     read("page", (notes, name) -> notes.page(only(name), 0, 1)),
                     read("count", (notes, name) -> notes.count(only(name))),
                     read("countByInstance", (notes, _) -> notes.countByInstance()),

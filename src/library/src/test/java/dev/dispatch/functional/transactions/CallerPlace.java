@@ -22,6 +22,7 @@ enum CallerPlace {
     WRITING("in a writing transaction on the database of the store"),
     OTHER_DATABASE("in a writing transaction on another database, or of JTA"),
     JTA("in a writing transaction on another database, or of JTA"),
+    OTHER_DATABASE_IN_A_LISTENER("in a writing transaction on another database, or of JTA"),
     WITHOUT_STORE("in a writing transaction, without a store", Shop.Variant.WITHOUT_STORE),
     READ_ONLY("in a read-only transaction"),
     SUSPENDED("in a method that suspends the transaction"),
@@ -70,21 +71,8 @@ enum CallerPlace {
                 .get(column);
     }
 
-    boolean isListener() {
-        return row.equals(LISTENER.row);
-    }
-
-    /** Without JPA, the driver of SQLite takes the lock again at each commit. */
-    boolean locksSqlite(Shop shop) {
-        return switch (this) {
-            case READ_ONLY, SUSPENDED, TEST -> true;
-            case LISTENER,
-                    LISTENER_AFTER_A_SERVICE,
-                    LISTENER_THAT_SUSPENDS,
-                    LISTENER_IN_A_SERVICE,
-                    AFTER_COMMIT_CALLBACK -> !shop.isJpa;
-            default -> false;
-        };
+    boolean locksSqlite() {
+        return this == READ_ONLY || this == SUSPENDED || this == TEST;
     }
 
     /** Runs code here. {@code commits} is the outcome of the place's transaction, if that can roll back. */
@@ -94,8 +82,11 @@ enum CallerPlace {
             case NOWHERE, REACTIVE -> code.run();
             case WITH_HELD_CONNECTION -> shop.holdingConnection(code);
             case WRITING, WITHOUT_STORE -> transact(shop.manager, commits, code);
-            case OTHER_DATABASE -> transact(shop.otherManager, commits, code);
-            case JTA -> transact(shop.jtaManager, commits, code);
+            // The query binds a connection to the database of the store, which nobody commits
+            case OTHER_DATABASE -> transact(shop.otherManager, commits, () -> shop.afterQuery(code));
+            case JTA -> transact(shop.jtaManager, commits, () -> shop.afterQuery(code));
+            case OTHER_DATABASE_IN_A_LISTENER ->
+                LISTENER.enter(shop, true, () -> transact(shop.otherManager, commits, code));
             case READ_ONLY -> service.read(() -> end(commits, code));
             case SUSPENDED -> transact(shop.manager, commits, () -> service.suspend(code));
             case LISTENER -> transact(shop.manager, commits, () -> shop.listen(code));

@@ -16,6 +16,7 @@ import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
@@ -208,21 +210,41 @@ class HeldConnectionTests {
                     () -> CallerPlace.afterCommit(() -> shop.notes.onCommit().enlist("Inner", NOTE)));
         });
 
-        await().until(shop::hasEmptyOutbox);
+        await().until(shop::outbox, List::isEmpty);
         assertThat(shop.inMemory("Outer")).isEqualTo("absent");
+    }
+
+    @Test
+    void lazyConnectionBlocksTheStoreOnlyOnceItIsTaken() {
+        String url = TestDatabase.SQLITE.createAsRecommended(folder);
+        Shop shop =
+                new Shop(dispatch, url, new LazyConnectionDataSourceProxy(poolOfOne(url)), false, Shop.Variant.USUAL);
+
+        shop.service.read(() -> {
+            shop.notes.enlist("Ada", NOTE);
+            shop.afterQuery(() -> assertThatIllegalStateException().isThrownBy(() -> shop.notes.enlist("Bob", NOTE)));
+        });
+
+        assertThat(TestDatabase.names(url, "dispatch_workers")).containsExactly("Ada");
     }
 
     /** By default, the driver takes the lock only with the first write. */
     @Test
-    void sqliteThatDefersItsLockRefusesOnlyBesideASuspendedWriter() {
+    void transactionOfSqliteThatDefersItsLockBlocksTheStoreOnlyOnceItHasWritten() {
         String url = TestDatabase.SQLITE.create(folder);
-        Shop shop = start(url, dispatch.pool(url));
+        DataSource pool = dispatch.pool(url);
+        Shop shop = start(url, pool);
 
         shop.service.read(() -> shop.notes.enlist("Ada", NOTE));
+        shop.service.join(() -> {
+            shop.service.suspend(() -> shop.notes.enlist("Bob", NOTE));
+            new JdbcTemplate(pool).execute("CREATE TABLE orders (id INT)");
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> shop.service.suspend(() -> shop.notes.enlist("Eve", NOTE)))
+                    .withMessageContaining("write lock of SQLite");
+        });
 
-        assertThatIllegalStateException()
-                .isThrownBy(() -> shop.service.join(() -> shop.service.suspend(() -> shop.notes.enlist("Bob", NOTE))))
-                .withMessageContaining("write lock of SQLite");
-        assertThat(TestDatabase.names(url, "dispatch_workers")).containsExactly("Ada");
+        assertThat(shop.inMemory("Eve")).isEqualTo("absent");
+        assertThat(TestDatabase.names(url, "dispatch_workers")).containsExactly("Ada", "Bob");
     }
 }

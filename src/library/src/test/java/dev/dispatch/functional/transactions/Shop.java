@@ -17,6 +17,7 @@ import dev.dispatch.worker.Workers;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.transaction.UserTransaction;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -230,13 +231,15 @@ final class Shop {
         instance.publishEvent(new Completed(code));
     }
 
+    void afterQuery(Runnable code) {
+        new JdbcTemplate(source).queryForList("SELECT 1");
+        code.run();
+    }
+
     /** Reads outside of a transaction, and keeps the connection: with JPA as open-in-view does. */
     void holdingConnection(Runnable code) {
         if (!isJpa) {
-            service.support(() -> {
-                new JdbcTemplate(source).queryForList("SELECT 1");
-                code.run();
-            });
+            service.support(() -> afterQuery(code));
             return;
         }
         EntityManagerFactory factory = instance.getBean(EntityManagerFactory.class);
@@ -269,11 +272,11 @@ final class Shop {
         }
     }
 
-    boolean hasEmptyOutbox() {
-        return !hasStore
-                || new JdbcTemplate(source)
-                        .queryForList("SELECT id FROM dispatch_outbox")
-                        .isEmpty();
+    /** The names in the outbox, as the transaction of this thread sees them. */
+    List<@Nullable String> outbox() {
+        return hasStore
+                ? new JdbcTemplate(source).queryForList("SELECT name FROM dispatch_outbox", String.class)
+                : List.of();
     }
 
     /** Describes a worker as {@link #inStore} does, but an ended one is absent. */

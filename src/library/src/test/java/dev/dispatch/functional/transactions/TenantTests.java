@@ -87,7 +87,7 @@ class TenantTests {
                 .executeWithoutResult(_ -> assertThatIllegalStateException()
                         .isThrownBy(() -> items.onCommit().enlist("Refused at " + tenant, ASLEEP))
                         .withMessageContainingAll(
-                                "cannot write to the outbox of the store", "dispatch.store.data-source"));
+                                "cannot write to the outbox of the store", "A database for each tenant"));
         items.onCommit().enlist("Plain at " + tenant, ASLEEP);
 
         assertThat(items.find("Plain at " + tenant)).isPresent();

@@ -104,7 +104,8 @@ public final class FollowUps {
 
     /**
      * Whether any waiting follow-up terminates or resumes the target of this one. A full mailbox must not block those,
-     * because a paused worker makes no room.
+     * because a paused worker makes no room. Unlike rows of the outbox, follow-ups take the same heap while they wait,
+     * so a running target is no exception.
      */
     public boolean ignoresLimit(FollowUp followUp) {
         return releases.containsKey(Target.of(followUp));

@@ -3,8 +3,12 @@ package dev.dispatch.engine.turn.pool;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.util.function.ThrowingSupplier;
 
 /**
  * Ends the deadlock in which callers hold all connections of a pool, while the workers or the store that they wait for
@@ -22,6 +26,8 @@ public final class CallerLimit {
     /** The gates of the pool from which the store borrows: one or none. */
     private final List<PoolGate> gatesOfStore;
 
+    private final boolean isLazy;
+
     /** {@code borrowedPool} is the bean from which the store borrows its connections; null if there is none. */
     public CallerLimit(String kind, List<PoolGate> gates, @Nullable DataSource borrowedPool) {
         this.kind = kind;
@@ -29,6 +35,10 @@ public final class CallerLimit {
         this.gatesOfStore = gates.stream()
                 .filter(gate -> borrowedPool != null && gate.pool.keys().contains(borrowedPool))
                 .toList();
+        this.isLazy = borrowedPool != null
+                && !gatesOfStore.isEmpty()
+                && ThrowingSupplier.of(() -> borrowedPool.isWrapperFor(LazyConnectionDataSourceProxy.class))
+                        .get();
     }
 
     /**
@@ -49,9 +59,9 @@ public final class CallerLimit {
         held.forEach(gate -> gate.callers.add(wait));
         try {
             for (PoolGate gate : held) {
-                boolean isAdmitted = needsStore && gatesOfStore.contains(gate)
+                boolean isAdmitted = (needsStore && gatesOfStore.contains(gate))
                         ? gate.callers.awaitSpareConnection(wait)
-                        : !isCall || gate.callers.maySend(wait);
+                        : (!isCall || gate.callers.maySend(wait));
                 if (!isAdmitted) {
                     wait.close();
                     throw refusal(gate.pool);
@@ -72,7 +82,20 @@ public final class CallerLimit {
 
     /** Whether the store borrows from a pool of one connection, and this thread holds a connection of that bean. */
     public boolean holdsOnlyConnectionOfStore() {
-        return held(gatesOfStore).stream().anyMatch(gate -> gate.pool.size().getAsInt() == 1);
+        // A lazy proxy cannot tell whether it has taken its connection
+        return held(gatesOfStore).stream()
+                .anyMatch(gate -> gate.pool.size().getAsInt() == 1 && !(isLazy && becomesIdle(gate.pool)));
+    }
+
+    /** Gives the store a second to return its connection. */
+    private static boolean becomesIdle(ApplicationPool pool) {
+        for (int millis = 0; millis < 1_000; millis++) {
+            if (pool.active().getAsInt() == 0) {
+                return true;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+        return false;
     }
 
     /**

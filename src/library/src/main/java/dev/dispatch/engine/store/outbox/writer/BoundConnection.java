@@ -2,10 +2,10 @@ package dev.dispatch.engine.store.outbox.writer;
 
 import java.lang.reflect.Method;
 import java.sql.Connection;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -21,9 +21,6 @@ import org.springframework.util.ReflectionUtils;
  * may be absent.
  */
 final class BoundConnection {
-    /** A connection in a transaction. {@code isSuspendedWriter} says whether that is suspended and not read-only. */
-    record Held(ConnectionHolder holder, boolean isSuspendedWriter) {}
-
     private final DataSource dataSource;
 
     BoundConnection(DataSource dataSource) {
@@ -35,9 +32,25 @@ final class BoundConnection {
         return TransactionSynchronizationUtils.unwrapResourceIfNecessary(dataSource);
     }
 
-    /** Whether the transaction of this thread runs on this data source. */
-    boolean isInTransaction() {
-        return isInTransaction(TransactionSynchronizationManager.getResource(dataSource));
+    /** Whether a row on this connection would follow the transaction of a caller in this context. */
+    boolean isInTransaction(CallerContext context) {
+        return switch (context) {
+            case ENDED -> isInTransaction(holder());
+            // A transaction of another manager may run in the listener of one on this connection
+            case WRITING, TEST ->
+                isInTransaction(holder())
+                        && owner().filter(TrackedTransaction::hasEnded).isEmpty()
+                        && !hasTransactionEnded();
+            default -> false;
+        };
+    }
+
+    private @Nullable Object holder() {
+        return TransactionSynchronizationManager.getResource(dataSource);
+    }
+
+    private Optional<TrackedTransaction> owner() {
+        return Optional.ofNullable(holder()).flatMap(TrackedTransaction::ownerOf);
     }
 
     private static boolean isInTransaction(@Nullable Object resource) {
@@ -48,14 +61,12 @@ final class BoundConnection {
 
     /** Whether JPA has already ended the transaction, so that nobody would commit another row. */
     boolean hasTransactionEnded() {
-        return TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder
-                && !hasBegun(holder)
-                && isEndedByJpa();
+        return holder() instanceof ConnectionHolder holder && !hasBegun(holder) && isEndedByJpa();
     }
 
     /** Whether Spring has bound a connection to this data source, which a {@code JdbcTemplate} would use. */
     boolean isBound() {
-        return TransactionSynchronizationManager.hasResource(dataSource);
+        return holder() != null;
     }
 
     /**
@@ -83,28 +94,20 @@ final class BoundConnection {
                         && !holdsEntityManager(holder));
     }
 
-    /** Whether the connection is known to belong to an open transaction, in which another manager has begun one. */
-    boolean belongsToOuterTransaction() {
-        Object holder = TransactionSynchronizationManager.getResource(dataSource);
-        return holder != null
-                && TrackedTransaction.all().stream()
-                        .anyMatch(outer -> outer.isSuspendedWriter() && outer.resources.containsValue(holder));
+    /** Whether the connection is known to belong to a transaction that has not ended. */
+    boolean belongsToOpenTransaction() {
+        return owner().filter(owner -> !owner.hasEnded()).isPresent();
     }
 
     /** The connections of this thread to this data source that are in a transaction, also a suspended one. */
-    List<Held> inTransactions() {
-        List<Held> held = new ArrayList<>();
+    List<ConnectionHolder> inTransactions() {
         // Not by getResource, which would count as the first use of a pool in a turn
-        if (TransactionSynchronizationManager.getResourceMap().get(key()) instanceof ConnectionHolder holder
-                && isInTransaction(holder)) {
-            held.add(new Held(holder, false));
-        }
-        for (TrackedTransaction each : TrackedTransaction.all()) {
-            if (each.resources.get(key()) instanceof ConnectionHolder holder && isInTransaction(holder)) {
-                held.add(new Held(holder, each.isSuspendedWriter()));
-            }
-        }
-        return held;
+        return CurrentTransaction.resources().stream()
+                .map(resources -> resources.get(key()))
+                .filter(BoundConnection::isInTransaction)
+                .map(ConnectionHolder.class::cast)
+                .distinct()
+                .toList();
     }
 
     /** Whether a transaction manager has begun a transaction on the holder of a connection or an entity manager. */

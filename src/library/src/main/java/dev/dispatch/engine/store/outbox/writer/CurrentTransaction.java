@@ -49,7 +49,9 @@ public final class CurrentTransaction {
         boolean isSynchronized = TransactionSynchronizationManager.isSynchronizationActive();
         if (!isActual || !isSynchronized) {
             // Spring resets the first flag when a transactional method returns to the listener
-            boolean isListener = isActual || ((isSynchronized || holdsTransactionalResource()) && isInCallback());
+            boolean isListener = isActual
+                    || TrackedTransaction.ended() != null
+                    || ((isSynchronized || holdsTransactionalResource()) && isInCallback());
             return isListener ? CallerContext.LISTENER : CallerContext.NO_TRANSACTION;
         }
         boolean isReadOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
@@ -86,7 +88,7 @@ public final class CurrentTransaction {
                                 && CALLBACKS.contains(frame.getMethodName())));
     }
 
-    /** What Spring has bound to this thread: now, and for each transaction that may be suspended. */
+    /** What Spring has bound to this thread: now, and for each of its transactions, which may be suspended. */
     public static List<Map<Object, Object>> resources() {
         return Stream.concat(
                         Stream.of(TransactionSynchronizationManager.getResourceMap()),

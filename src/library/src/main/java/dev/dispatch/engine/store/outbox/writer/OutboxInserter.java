@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.SqlParameterValue;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 
@@ -71,17 +72,47 @@ public final class OutboxInserter {
         return route.pool().equals(poolOfStore);
     }
 
-    /**
-     * Whether the store cannot write, because a transaction of this thread holds the write lock of SQLite. A suspended
-     * transaction that may have written counts too, because the driver cannot tell whether it has.
-     */
+    /** Whether the store cannot write, because a transaction of this thread holds the write lock of SQLite. */
     boolean isLockedByThisThread() {
-        List<BoundConnection.Held> held = boundConnection.inTransactions();
+        List<ConnectionHolder> held = boundConnection.inTransactions();
         return !held.isEmpty()
                 && inStore(this::hasSingleWriter)
-                && held.stream().anyMatch(each -> {
-                    JdbcTemplate own = on(each.holder().getConnection());
-                    return (each.isSuspendedWriter() || keepsWriteLock(own)) && routeCheck.test(own);
+                && held.stream().anyMatch(this::holdsWriteLock);
+    }
+
+    private boolean holdsWriteLock(ConnectionHolder holder) {
+        JdbcTemplate caller = on(holder.getConnection());
+        if (keepsWriteLock(caller)) {
+            return routeCheck.test(caller);
+        }
+        // By default, the driver takes the lock with the first write, and cannot tell whether it has. So we try the
+        // lock
+        return TrackedTransaction.ownerOf(holder)
+                        .filter(TrackedTransaction::mayHaveWritten)
+                        .isPresent()
+                && isRoutedToStore()
+                && !canWrite();
+    }
+
+    private synchronized boolean canWrite() {
+        try {
+            return store.write(_ -> true);
+        } catch (StoreException e) {
+            log.debug("The store cannot write while this thread has a transaction", e);
+            return false;
+        }
+    }
+
+    /**
+     * Gives up the lock that the driver of SQLite has taken after a commit, as Spring does after the listeners. Returns
+     * false if the lock may belong to an open transaction.
+     */
+    boolean releaseLock() {
+        Connection left = boundConnection.leftFromEndedTransaction();
+        return left != null
+                && on(left).execute((Connection connection) -> {
+                    connection.setAutoCommit(true);
+                    return true;
                 });
     }
 
@@ -150,13 +181,13 @@ public final class OutboxInserter {
     public boolean addBehindOthers(OutboxRow row, CallerContext context, boolean holdsConnection) {
         Connection left = context.isAfterCommit() ? boundConnection.leftFromEndedTransaction() : null;
         JdbcTemplate caller = left == null ? jdbc : on(left);
-        // The listener cannot give up that lock: the store would then write, and a listener that still reads a result
+        // A message does not release that lock. The store would then write, and a listener that still reads a result
         // could never write again
         boolean locksStore = left != null && keepsWriteLock(caller);
         try {
-            // Other changes than messages are visible at once, and the caller may rely on that
-            boolean mustFollow = left == null && holdsConnection && hasOwnConnectionInstead()
-                    ? inStore(() -> store.query(own -> hasOthers(own, row)))
+            // Only a message may wait in the outbox for the lock, because callers expect to see other changes at once
+            boolean mustFollow = (left == null && holdsConnection && hasOwnConnectionInstead())
+                    ? storeFindsOthers(row)
                     : routeCheck.test(caller)
                             && ((locksStore && row.message() != null) || callerFindsOthers(caller, row));
             if (!mustFollow) {
@@ -188,6 +219,11 @@ public final class OutboxInserter {
      */
     private boolean hasOwnConnectionInstead() {
         return !boundConnection.isBound() && !store.borrowsConnections() && isRoutedToStore();
+    }
+
+    /** One thread at a time, because the store's own connections have no limit. */
+    private synchronized boolean storeFindsOthers(OutboxRow row) {
+        return inStore(() -> store.query(own -> hasOthers(own, row)));
     }
 
     private boolean callerFindsOthers(JdbcTemplate caller, OutboxRow row) {

@@ -28,13 +28,18 @@ public final class OutboxWriter {
     }
 
     /** Whether the transaction of this thread can write to the outbox. */
-    public boolean isInTransaction() {
-        return outbox.boundConnection().isInTransaction() && outbox.reachesStore();
+    public boolean isInTransaction(CallerContext context) {
+        return outbox.boundConnection().isInTransaction(context) && outbox.reachesStore();
     }
 
     /** See {@link OutboxInserter#isLockedByThisThread}. */
     public boolean isLockedByThisThread() {
         return outbox.isLockedByThisThread();
+    }
+
+    /** See {@link OutboxInserter#releaseLock}. */
+    public boolean releaseLock() {
+        return outbox.releaseLock();
     }
 
     /** See {@link OutboxInserter#isRoutedToStore}. */
@@ -66,7 +71,8 @@ public final class OutboxWriter {
     }
 
     void commitLateRows() {
-        if (!outbox.boundConnection().belongsToOuterTransaction()) {
+        // The callback may be that of another manager, inside a transaction on this connection
+        if (!outbox.boundConnection().belongsToOpenTransaction()) {
             outbox.commit();
         }
     }

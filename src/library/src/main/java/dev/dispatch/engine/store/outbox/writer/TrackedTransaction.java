@@ -3,6 +3,7 @@ package dev.dispatch.engine.store.outbox.writer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.TransactionExecution;
@@ -73,9 +74,21 @@ final class TrackedTransaction implements TransactionSynchronization, PriorityOr
         return all;
     }
 
-    /** Whether this transaction may write again when the present one has ended. */
-    boolean isSuspendedWriter() {
-        return isSuspended && !hasEnded && !execution.isReadOnly();
+    /** The transaction that has bound a resource; empty if that transaction is not tracked. */
+    static Optional<TrackedTransaction> ownerOf(Object resource) {
+        TrackedTransaction outermost = null;
+        for (TrackedTransaction each = innermost(); each != null; each = each.outer) {
+            outermost = each.resources.containsValue(resource) ? each : outermost;
+        }
+        return Optional.ofNullable(outermost);
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    boolean mayHaveWritten() {
+        return !hasEnded && !execution.isReadOnly();
     }
 
     /** Whether its commit or rollback has begun. */
