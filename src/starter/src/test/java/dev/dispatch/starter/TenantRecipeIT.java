@@ -159,10 +159,7 @@ class TenantRecipeIT {
 
     private Program start(String... more) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(more));
-        arguments.addAll(List.of(
-                "--dispatch.store.data-source=central",
-                "--tenants.north=" + north.url,
-                "--tenants.south=" + south.url));
+        arguments.addAll(List.of("--tenants.north=" + north.url, "--tenants.south=" + south.url));
         return bank.start(arguments.toArray(String[]::new));
     }
 

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +44,7 @@ public final class ApplicationDatabase {
             + " dispatch.store.type=sqlite for a file. To keep the workers only in memory, set dispatch.store.type=none";
 
     private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(30);
+    private static final int ROUTE_TRIES = 50;
     private static final Duration LONG_WAIT = Duration.ofSeconds(1);
     private static final Duration WARNING_PERIOD = Duration.ofMinutes(1);
 
@@ -128,12 +130,16 @@ public final class ApplicationDatabase {
         return connectorOf(pool).filter(HikariConnector::allowsAnotherConnection);
     }
 
-    /** A connection also expires when a router chooses another pool, such as after a failover. */
+    /**
+     * A connection also expires when a router no longer chooses its pool, such as after a failover. A router that
+     * balances the load chooses each pool only now and then, so it is asked several times.
+     */
     private BooleanSupplier expiry(Route route) {
         DataSource pool = route.pool();
         BooleanSupplier isOld =
                 ownConnectorOf(pool).map(HikariConnector::expiry).orElse(() -> true);
-        return () -> isOld.getAsBoolean() || !route.pool().equals(pool);
+        return () -> isOld.getAsBoolean()
+                || Stream.generate(route::pool).limit(ROUTE_TRIES).noneMatch(pool::equals);
     }
 
     /** Whether the store must wait while the pool of the application is exhausted. */

@@ -2,6 +2,7 @@ package dev.dispatch.engine.store.tables;
 
 import static dev.dispatch.engine.store.tables.OpenStores.save;
 import static dev.dispatch.fixtures.TestDatabase.names;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
@@ -20,8 +21,10 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import net.ttddyy.dsproxy.ExecutionInfo;
@@ -46,6 +49,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
 
 /** The store bypasses a decorator that only watches, and borrows through any other one. */
@@ -166,6 +170,27 @@ class DecoratedPoolTests {
         router.initialize();
 
         assertThat(store.query(name)).containsExactly("SECOND");
+        store.disconnect();
+    }
+
+    @Test
+    void storeKeepsItsConnectionBehindARouterThatBalancesTheLoad() {
+        AtomicInteger choices = new AtomicInteger();
+        AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
+            @Override
+            protected Object determineCurrentLookupKey() {
+                return choices.incrementAndGet() % 4;
+            }
+        };
+        router.setTargetDataSources(
+                IntStream.range(0, 4).boxed().collect(toMap(key -> key, _ -> stores.pool("jdbc:h2:mem:balanced"))));
+        router.initialize();
+        Database store = new ApplicationDatabase(router).withTables(WorkerSchema.names("shop"));
+
+        assertThat(IntStream.range(0, 20)
+                        .mapToObj(_ -> store.query(jdbc -> jdbc.queryForList("SELECT SESSION_ID()")))
+                        .distinct())
+                .hasSize(1);
         store.disconnect();
     }
 
