@@ -3,6 +3,7 @@ package dev.dispatch.engine.call;
 import dev.dispatch.engine.store.outbox.writer.CallerContext;
 import dev.dispatch.engine.store.outbox.writer.CurrentTransaction;
 import dev.dispatch.engine.store.outbox.writer.OutboxWriter;
+import dev.dispatch.engine.store.outbox.writer.SqliteLock;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import java.util.function.Consumer;
@@ -134,7 +135,8 @@ final class CallerRules {
                 throw refusals.ofOnlyConnection(operation, context);
             }
             // Spring only logs the exception of a listener, so a listener gives up its lock instead
-            if (awaitsSave && outbox.isLockedByThisThread() && !(context.isAfterCommit() && outbox.releaseLock())) {
+            SqliteLock lock = outbox.sqliteLock();
+            if (awaitsSave && lock.isHeldByThisThread() && !(context.isAfterCommit() && lock.release())) {
                 throw refusals.ofWriteLock(operation);
             }
         }

@@ -25,9 +25,12 @@ record Refusals(String kind) {
                     causeForOnCommit(context),
                     isInTurn ? "use afterTurn(turn)" : remedyForOnCommit(context));
         }
+        if (operation == Operation.ERASE) {
+            return refuse(operation, place, "a rollback cannot undo it", OUTSIDE);
+        }
         String cause =
                 operation.isCall() ? "the worker could wait for its locks" : "the change would stay after a rollback";
-        if (operation == Operation.ERASE || (context != CallerContext.WRITING && !isInTurn)) {
+        if (context != CallerContext.WRITING && !isInTurn) {
             return refuse(operation, place, cause, OUTSIDE);
         }
         String deferred = operation.deferredBy(isInTurn ? Operation.AFTER_TURN : Operation.ON_COMMIT);

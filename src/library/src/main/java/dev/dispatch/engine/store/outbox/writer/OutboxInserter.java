@@ -14,8 +14,8 @@ import dev.dispatch.worker.WorkersUnavailableException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Types;
-import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -25,7 +25,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.SqlParameterValue;
-import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 
@@ -72,55 +71,14 @@ public final class OutboxInserter {
         return route.pool().equals(poolOfStore);
     }
 
-    /** Whether the store cannot write, because a transaction of this thread holds the write lock of SQLite. */
-    boolean isLockedByThisThread() {
-        List<ConnectionHolder> held = boundConnection.inTransactions();
-        return !held.isEmpty()
-                && inStore(this::hasSingleWriter)
-                && held.stream().anyMatch(this::holdsWriteLock);
-    }
-
-    private boolean holdsWriteLock(ConnectionHolder holder) {
-        JdbcTemplate caller = on(holder.getConnection());
-        if (keepsWriteLock(caller)) {
-            return routeCheck.test(caller);
-        }
-        // By default, the driver takes the lock with the first write, and cannot tell whether it has. So we try the
-        // lock
-        return TrackedTransaction.ownerOf(holder)
-                        .filter(TrackedTransaction::mayHaveWritten)
-                        .isPresent()
-                && isRoutedToStore()
-                && !canWrite();
-    }
-
-    private synchronized boolean canWrite() {
-        try {
-            return store.write(_ -> true);
-        } catch (StoreException e) {
-            log.debug("The store cannot write while this thread has a transaction", e);
-            return false;
-        }
-    }
-
     /**
-     * Gives up the lock that the driver of SQLite has taken after a commit, as Spring does after the listeners. Returns
-     * false if the lock may belong to an open transaction.
+     * Whether a connection holds the write lock of SQLite from the begin of each transaction, and so after a commit.
      */
-    boolean releaseLock() {
-        Connection left = boundConnection.leftFromEndedTransaction();
-        return left != null
-                && on(left).execute((Connection connection) -> {
-                    connection.setAutoCommit(true);
-                    return true;
-                });
-    }
-
-    private boolean keepsWriteLock(JdbcTemplate caller) {
+    boolean keepsWriteLock(JdbcTemplate caller) {
         return caller.execute((Connection own) -> EmbeddedDatabaseCheck.keepsWriteLock(store.dialect(), own));
     }
 
-    private static JdbcTemplate on(Connection connection) {
+    static JdbcTemplate on(Connection connection) {
         return new JdbcTemplate(new SingleConnectionDataSource(connection, true));
     }
 
@@ -131,12 +89,16 @@ public final class OutboxInserter {
 
     /** Whether the data source gives this thread a connection to the database of the store. */
     boolean reachesStore() {
-        return routeCheck.test(jdbc);
+        return reachesStore(jdbc);
+    }
+
+    boolean reachesStore(JdbcTemplate caller) {
+        return routeCheck.test(caller);
     }
 
     /** Whether a connection that has committed may still keep all others from writing. */
     boolean hasSingleWriter() {
-        return store.dialect().equals(Dialects.SQLITE);
+        return inStore(store::dialect).equals(Dialects.SQLITE);
     }
 
     BoundConnection boundConnection() {
@@ -188,8 +150,7 @@ public final class OutboxInserter {
             // Only a message may wait in the outbox for the lock, because callers expect to see other changes at once
             boolean mustFollow = (left == null && holdsConnection && hasOwnConnectionInstead())
                     ? storeFindsOthers(row)
-                    : routeCheck.test(caller)
-                            && ((locksStore && row.message() != null) || callerFindsOthers(caller, row));
+                    : reachesStore(caller) && ((locksStore && row.message() != null) || callerFindsOthers(caller, row));
             if (!mustFollow) {
                 return false;
             }
@@ -205,9 +166,7 @@ public final class OutboxInserter {
             return true;
         }
         try {
-            synchronized (this) {
-                return store.write(own -> add(own, row)) > 0;
-            }
+            return writeInStore(own -> add(own, row)) > 0;
         } catch (StoreException e) {
             throw new WorkersUnavailableException(e.getMessage() + "; the change may or may not have been made", e);
         }
@@ -222,6 +181,10 @@ public final class OutboxInserter {
     }
 
     /** One thread at a time, because the store's own connections have no limit. */
+    synchronized <T> T writeInStore(Function<JdbcTemplate, T> statements) {
+        return store.write(statements);
+    }
+
     private synchronized boolean storeFindsOthers(OutboxRow row) {
         return inStore(() -> store.query(own -> hasOthers(own, row)));
     }

@@ -32,14 +32,8 @@ public final class OutboxWriter {
         return outbox.boundConnection().isInTransaction(context) && outbox.reachesStore();
     }
 
-    /** See {@link OutboxInserter#isLockedByThisThread}. */
-    public boolean isLockedByThisThread() {
-        return outbox.isLockedByThisThread();
-    }
-
-    /** See {@link OutboxInserter#releaseLock}. */
-    public boolean releaseLock() {
-        return outbox.releaseLock();
+    public SqliteLock sqliteLock() {
+        return new SqliteLock(outbox);
     }
 
     /** See {@link OutboxInserter#isRoutedToStore}. */
