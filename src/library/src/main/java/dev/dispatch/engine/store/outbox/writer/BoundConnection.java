@@ -2,6 +2,7 @@ package dev.dispatch.engine.store.outbox.writer;
 
 import java.lang.reflect.Method;
 import java.sql.Connection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -102,12 +103,15 @@ final class BoundConnection {
     /** The connections of this thread to this data source that are in a transaction, also a suspended one. */
     List<ConnectionHolder> inTransactions() {
         // Not by getResource, which would count as the first use of a pool in a turn
-        return CurrentTransaction.resources().stream()
-                .map(resources -> resources.get(key()))
-                .filter(BoundConnection::isInTransaction)
-                .map(ConnectionHolder.class::cast)
-                .distinct()
-                .toList();
+        List<ConnectionHolder> held = new ArrayList<>();
+        for (Map<Object, Object> resources : CurrentTransaction.resources()) {
+            if (resources.get(key()) instanceof ConnectionHolder holder
+                    && isInTransaction(holder)
+                    && !held.contains(holder)) {
+                held.add(holder);
+            }
+        }
+        return held;
     }
 
     /** Whether a transaction manager has begun a transaction on the holder of a connection or an entity manager. */

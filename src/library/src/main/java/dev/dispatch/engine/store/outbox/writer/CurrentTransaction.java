@@ -1,10 +1,10 @@
 package dev.dispatch.engine.store.outbox.writer;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.test.context.transaction.TestTransaction;
@@ -75,9 +75,13 @@ public final class CurrentTransaction {
 
     /** Spares most threads the walk of their stack. */
     private static boolean holdsTransactionalResource() {
-        return TransactionSynchronizationManager.getResourceMap().values().stream()
-                .anyMatch(
-                        each -> each instanceof ResourceHolderSupport holder && holder.isSynchronizedWithTransaction());
+        for (Object resource :
+                TransactionSynchronizationManager.getResourceMap().values()) {
+            if (resource instanceof ResourceHolderSupport holder && holder.isSynchronizedWithTransaction()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether a callback after the end of a transaction is on the stack. Spring has no state for this. */
@@ -90,10 +94,10 @@ public final class CurrentTransaction {
 
     /** What Spring has bound to this thread: now, and for each of its transactions, which may be suspended. */
     public static List<Map<Object, Object>> resources() {
-        return Stream.concat(
-                        Stream.of(TransactionSynchronizationManager.getResourceMap()),
-                        TrackedTransaction.all().stream().map(each -> each.resources))
-                .toList();
+        List<Map<Object, Object>> resources = new ArrayList<>();
+        resources.add(TransactionSynchronizationManager.getResourceMap());
+        TrackedTransaction.all().forEach(each -> resources.add(each.resources));
+        return resources;
     }
 
     /** The name of the transaction, for messages. */
